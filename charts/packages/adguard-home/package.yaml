@@ -2,9 +2,10 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: adguard-home }
 spec:
-  version: 0.107.79-2
+  version: 0.107.79-3
   follow: "v*.*.*"
   releaseNotes: >-
+    Backups no longer restart AdGuard Home.
     The query log is no longer copied before updates, which shortens DNS downtime. Existing accounts and their passwords
     are unchanged.
   title: AdGuard Home
@@ -35,6 +36,7 @@ spec:
     user: admin
     password: ADMIN_PASSWORD
     note: In your router, set the DNS server to this server's IP address, not to the address that AdGuard Home shows.
+  backup: { mode: Freeze }
   data:
     - { path: ./config, class: State }
     - { path: ./work, class: Files }

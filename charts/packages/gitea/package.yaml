@@ -2,9 +2,11 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: gitea }
 spec:
-  version: 1.27.2-7
+  version: 1.27.2-8
   follow: "*.*.*-rootless"
-  releaseNotes: The package offers local network access as an optional permission, for an LDAP server.
+  releaseNotes: >-
+    Backups no longer restart Gitea.
+    The package offers local network access as an optional permission, for an LDAP server.
   title: Gitea
   summary: Self-hosted Git service
   description: |
@@ -43,6 +45,7 @@ spec:
     user: admin
     password: ADMIN_PASSWORD
     note: Users can choose "Sign in with Hearth". Create any other accounts under Site Administration.
+  backup: { mode: Freeze }
   data:
     - { path: ./data, class: State }
     - { path: ./config, class: State }

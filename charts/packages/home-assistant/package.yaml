@@ -2,11 +2,12 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: home-assistant }
 spec:
-  version: 2026.8.3-3
+  version: 2026.8.3-4
   follow: "*.*.*"
   # Its layers are compressed with zstd.
   minDockerVersion: "23"
   releaseNotes: >-
+    Backups no longer restart Home Assistant.
     Files under "My media" now survive updates and are backed up. Home Assistant also gets up to 4 minutes to stop.
   title: Home Assistant
   summary: Home automation for lights, heating and sensors from any brand
@@ -37,6 +38,7 @@ spec:
   firstSignIn:
     visitorBecomesAdmin: true
     note: Create the owner account.
+  backup: { mode: Freeze }
   data:
     - { path: ./config, class: State }
     - { path: ./media, class: Files }

@@ -2,8 +2,9 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: mosquitto }
 spec:
-  version: 2.1.2
+  version: 2.1.2-2
   follow: "*.*.*-alpine"
+  releaseNotes: Backups no longer restart Mosquitto.
   title: Mosquitto
   summary: MQTT broker for your smart home devices
   description: |
@@ -28,6 +29,7 @@ spec:
     user: home
     password: MQTT_PASSWORD
     note: Enter these credentials in your devices and apps, along with this server's address and port 1883.
+  backup: { mode: Freeze }
   data:
     - { path: ./data, class: State }
   translations:

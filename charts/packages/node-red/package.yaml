@@ -2,9 +2,10 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: node-red }
 spec:
-  version: 5.0.7-2
+  version: 5.0.7-3
   follow: "*.*.*"
   releaseNotes: >-
+    Backups no longer restart Node-RED.
     Node-RED now gets one minute to shut down, so that slow nodes can close and save their data.
   title: Node-RED
   summary: Build home automations as visual flows
@@ -35,6 +36,7 @@ spec:
   firstSignIn:
     user: admin
     password: ADMIN_PASSWORD
+  backup: { mode: Freeze }
   data:
     - { path: ./data, class: State }
   translations:

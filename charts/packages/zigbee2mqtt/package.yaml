@@ -2,8 +2,9 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: zigbee2mqtt }
 spec:
-  version: 2.14.1
+  version: 2.14.1-2
   follow: "*.*.*"
+  releaseNotes: Backups no longer restart Zigbee2MQTT.
   title: Zigbee2MQTT
   summary: Use Zigbee lights and sensors without vendor hubs
   description: |
@@ -45,6 +46,7 @@ spec:
   firstSignIn:
     visitorBecomesAdmin: true
     note: On the setup page, select your adapter type under Serial and submit. Reload the page after a minute.
+  backup: { mode: Freeze }
   data:
     - { path: ./data, class: State }
   translations:

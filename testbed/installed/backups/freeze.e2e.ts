@@ -1,16 +1,18 @@
 /**
  * Backups in mode `Freeze` of programs that are being written to, and crashes while an app is frozen.
  *
- * It needs the images of `testbed/images/real-apps.sh`, and Home Assistant's of `programs.sh`.
+ * It needs the images of `testbed/images/real-apps.sh` and `programs.sh`.
  */
 import { expect } from '../../../ui-api/dashboard/e2e/playwright';
 import type { Box } from '../support/box';
+import { MOSQUITTO, NODE_RED, ZIGBEE2MQTT } from '../support/freeze/home-automation';
 import {
   backUp,
   Client,
   declare,
   exec,
   GITEA_ON_SHARED_SERVER,
+  GITEA_PACKAGE,
   GITEA_WITH_OWN_SERVER,
   HOME_ASSISTANT,
   LEDGER,
@@ -40,6 +42,10 @@ for (const [title, subject] of Object.entries({
   'Gitea on the shared PostgreSQL': GITEA_ON_SHARED_SERVER,
   'Home Assistant': HOME_ASSISTANT,
   'Gitea with its own PostgreSQL': GITEA_WITH_OWN_SERVER,
+  'Gitea with SQLite': GITEA_PACKAGE,
+  Mosquitto: MOSQUITTO,
+  'Node-RED': NODE_RED,
+  Zigbee2MQTT: ZIGBEE2MQTT,
 })) {
   test(`${title} keeps running, and every backup restores`, LONG, ({ home }) => freezeAndRestore(home, subject));
 }
@@ -74,15 +80,17 @@ async function freezeAndRestore(home: Boxes, subject: Subject): Promise<void> {
   expect(await server.run(`hearth events app/${app}`)).not.toMatch(/Drifted|StoppedFor/);
   await remove(server, app);
 
-  const copy = `copy-${app}`;
+  const copy = subject.needsPermissions ? app : `copy-${app}`;
+  const rename = copy === app ? '' : `--as ${copy}`;
   for (const { name, durable } of backups) {
-    await server.run(`hearth backup restore app/${app} --backup ${name} --as ${copy} --yes ${PATIENCE}
+    await server.run(`hearth backup restore app/${app} --backup ${name} ${rename} --yes ${PATIENCE}
       hearth wait app/${copy} ${PATIENCE}`);
     const restored = await subject.check(server, copy, credentials);
     console.log(`    ${name}: restored with ${restored} writes`);
     for (const [index, count] of durable.entries()) expect(restored[index]).toBeGreaterThanOrEqual(count);
     await remove(server, copy);
   }
+  await subject.cleanUp?.(server);
 }
 
 test('a lock of the frozen app leads to a stop', LONG, async ({ home: { server } }) => {

@@ -13,7 +13,7 @@ import type { Boxes } from '../support/home';
 import { curl, eventually, setUpHome } from '../support/real-apps/home';
 
 const ROUNDS = 3;
-const PAGES = { ledger: '/', gitea: '/api/v1/version', 'home-assistant': '/manifest.json' };
+const PAGES: Record<string, string> = { ledger: '/', gitea: '/api/v1/version', 'home-assistant': '/manifest.json' };
 
 const median = (values: number[]) => values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
 

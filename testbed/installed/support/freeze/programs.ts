@@ -5,6 +5,7 @@ import { Program } from '../../../../ui-api/dashboard/e2e/host';
 import { expect } from '../../../../ui-api/dashboard/e2e/playwright';
 import type { Box } from '../box';
 import { apply, type Boxes } from '../home';
+import { install } from '../programs/story';
 import { curl, eventually, form, provideImage, quote } from '../real-apps/home';
 
 const GITEA = 'gitea/gitea:1.25.4-rootless';
@@ -14,13 +15,17 @@ export const PATIENCE = '--timeout 15m';
 export interface Subject {
   app: string;
   /** Its name in `client.mjs`. */
-  program: 'ledger' | 'gitea' | 'home-assistant';
+  program: 'ledger' | 'gitea' | 'home-assistant' | 'mosquitto' | 'node-red' | 'zigbee2mqtt';
   /** Installs the app in mode `Freeze`, and returns the client's credentials. */
   install(home: Boxes): Promise<string>;
   /** Counts the durable writes of the running app. Without it, every acknowledged write is durable. */
   countDurable?(server: Box): Promise<number[]>;
   /** Runs the integrity check in a restored copy of the app, and counts the writes in the same way. */
   check(server: Box, copy: string, credentials: string): Promise<number[]>;
+  /** Whether it only starts with its permissions, which a copy lacks. It is then restored under its own name. */
+  needsPermissions?: boolean;
+  /** Removes what `install` has set up besides the app. */
+  cleanUp?(server: Box): Promise<void>;
 }
 
 const read = (...path: string[]) => readFileSync(join(import.meta.dirname, ...path), 'utf8');
@@ -78,43 +83,47 @@ const CHECK_GITEA = `cd /var/lib/gitea/git/repositories/anna/notes.git
   gitea doctor check --run check-db-consistency --log-file /dev/null >/tmp/doctor || { cat /tmp/doctor; false; }
   git ls-tree --name-only main | grep -v README | sort -n | awk '$1 != NR { exit 1 } END { print NR }'`;
 
-function gitea(app: string, hasOwnServer: boolean): Subject {
+async function declareGitea(server: Box, app: string, hasOwnServer: boolean): Promise<void> {
+  await provideImage(server, 'gitea', 1, GITEA);
+  await provideImage(server, 'postgres', 1, POSTGRES);
+  const environment = {
+    GITEA__database__DB_TYPE: 'postgres',
+    GITEA__database__HOST: 'db:5432',
+    GITEA__database__NAME: hasOwnServer ? 'gitea' : variable('HEARTH_DATABASE_DB_NAME'),
+    GITEA__database__USER: hasOwnServer ? 'gitea' : variable('HEARTH_DATABASE_DB_USER'),
+    GITEA__database__PASSWD: hasOwnServer ? 'sesame' : variable('WORD'),
+    GITEA__security__INSTALL_LOCK: 'true',
+  };
+  const web = {
+    image: GITEA,
+    expose: [3000],
+    environment,
+    volumes: ['./data:/var/lib/gitea', './config:/etc/gitea'],
+  };
+  const db = {
+    image: POSTGRES,
+    environment: { POSTGRES_USER: 'gitea', POSTGRES_PASSWORD: 'sesame' },
+    volumes: ['./postgres:/var/lib/postgresql/data'],
+    healthcheck: { test: 'pg_isready -h 127.0.0.1 -U gitea', interval: '10s', start_period: '2m' },
+  };
+  const services = hasOwnServer
+    ? { web: { ...web, depends_on: { db: { condition: 'service_healthy' } } }, db }
+    : { web };
+  await declare(server, app, { services }, hasOwnServer ? {} : await sharedDatabase(server, app));
+}
+
+function gitea(app: string, service: string, setUp: (server: Box) => Promise<unknown>): Subject {
   const api = (server: Box, name: string, token: string, words: string) =>
-    exec(server, name, 'web', `curl -fsS -H 'Authorization: token ${token}' 127.0.0.1:3000/api/v1/${words}`);
+    exec(server, name, service, `curl -fsS -H 'Authorization: token ${token}' 127.0.0.1:3000/api/v1/${words}`);
   return {
     app,
     program: 'gitea',
     async install({ server }) {
-      await provideImage(server, 'gitea', 1, GITEA);
-      await provideImage(server, 'postgres', 1, POSTGRES);
-      const environment = {
-        GITEA__database__DB_TYPE: 'postgres',
-        GITEA__database__HOST: 'db:5432',
-        GITEA__database__NAME: hasOwnServer ? 'gitea' : variable('HEARTH_DATABASE_DB_NAME'),
-        GITEA__database__USER: hasOwnServer ? 'gitea' : variable('HEARTH_DATABASE_DB_USER'),
-        GITEA__database__PASSWD: hasOwnServer ? 'sesame' : variable('WORD'),
-        GITEA__security__INSTALL_LOCK: 'true',
-      };
-      const web = {
-        image: GITEA,
-        expose: [3000],
-        environment,
-        volumes: ['./data:/var/lib/gitea', './config:/etc/gitea'],
-      };
-      const db = {
-        image: POSTGRES,
-        environment: { POSTGRES_USER: 'gitea', POSTGRES_PASSWORD: 'sesame' },
-        volumes: ['./postgres:/var/lib/postgresql/data'],
-        healthcheck: { test: 'pg_isready -h 127.0.0.1 -U gitea', interval: '10s', start_period: '2m' },
-      };
-      const services = hasOwnServer
-        ? { web: { ...web, depends_on: { db: { condition: 'service_healthy' } } }, db }
-        : { web };
-      await declare(server, app, { services }, hasOwnServer ? {} : await sharedDatabase(server, app));
+      await setUp(server);
       const output = await exec(
         server,
         app,
-        'web',
+        service,
         `gitea admin user create --username anna --email anna@example.com --password chosen-by-anna --must-change-password=false
         gitea admin user generate-access-token --username anna --scopes all --raw`,
       );
@@ -128,7 +137,7 @@ function gitea(app: string, hasOwnServer: boolean): Subject {
       return token;
     },
     async check(server, copy, token) {
-      const commits = Number(await exec(server, copy, 'web', CHECK_GITEA));
+      const commits = Number(await exec(server, copy, service, CHECK_GITEA));
       const issues = JSON.parse(await api(server, copy, token, 'repos/anna/notes')).open_issues_count;
       // Each write is an issue and then a commit, so the database and the files must be from the same instant.
       expect([commits, commits + 1]).toContain(issues);
@@ -138,8 +147,9 @@ function gitea(app: string, hasOwnServer: boolean): Subject {
   };
 }
 
-export const GITEA_ON_SHARED_SERVER = gitea('forge', false);
-export const GITEA_WITH_OWN_SERVER = gitea('code', true);
+export const GITEA_ON_SHARED_SERVER = gitea('forge', 'web', (server) => declareGitea(server, 'forge', false));
+export const GITEA_WITH_OWN_SERVER = gitea('code', 'web', (server) => declareGitea(server, 'code', true));
+export const GITEA_PACKAGE = gitea('gitea', 'gitea', (server) => install(server, { name: 'gitea' }));
 
 const countInHomeAssistant = async (server: Box, app: string) =>
   numbers(await exec(server, app, 'home-assistant', `python3 -c ${quote(read('home-assistant.py'))}`));
@@ -150,8 +160,7 @@ export const HOME_ASSISTANT: Subject = {
   async install({ server, laptop }) {
     const image = read('../../../../charts/packages/home-assistant/compose.yaml').match(/(?<= image: )\S+/)?.[0];
     await provideImage(server, 'home-assistant', 1, image ?? '');
-    await server.run(`hearth install home-assistant --yes --deny host-network ${PATIENCE}
-      hearth set app/home-assistant backup.mode=Freeze`);
+    await server.run(`hearth install home-assistant --yes --deny host-network ${PATIENCE}`);
     const post = async (path: string, words: string[]) =>
       JSON.parse(
         await exec(server, this.app, this.app, `curl -fsS ${words.map(quote).join(' ')} 127.0.0.1:8123${path}`),

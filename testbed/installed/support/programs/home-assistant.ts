@@ -1,5 +1,6 @@
 /** Anna completes the onboarding of Home Assistant, signs in with her browser, and adds areas over its WebSocket. */
 import { expect } from '../../../../ui-api/dashboard/e2e/playwright';
+import { exec } from '../freeze/programs';
 import { addressOf, eventually, form } from '../real-apps/home';
 import { askOverWebSocket, bearer, cookiesOf, enterAsAnna, json, siteAt } from './clients';
 import type { Job, Visit } from './story';
@@ -54,6 +55,11 @@ export async function openHomeAssistant(visit: Visit): Promise<Job> {
       const areas = await ask<{ name: string; aliases: string[] }[]>({ type: 'config/area_registry/list' });
       return areas.filter(({ aliases }) => aliases.includes('added')).map(({ name }) => name);
     },
+    // A registry that changed during the startup isn't saved for three minutes.
+    waitUntilSaved: (name) =>
+      expect(() =>
+        exec(visit.server, 'home-assistant', 'home-assistant', `grep '"${name}"' /config/.storage/core.area_registry`),
+      ).toPass({ intervals: [5000], timeout: 10 * 60_000 }),
     close: () => page.close(),
   };
 }

@@ -31,7 +31,10 @@ export interface Visit extends Boxes {
   brokerPassword: string;
 }
 
-export type Job = Omit<Session, 'version'>;
+export interface Job extends Omit<Session, 'version'> {
+  /** Waits until the entry is on disk. A frozen backup lacks what the program still has in memory. */
+  waitUntilSaved?(name: string): Promise<unknown>;
+}
 
 const EXIT_NEEDS_YOU = 8;
 const PATIENCE = '--timeout 15m';
@@ -53,6 +56,7 @@ export async function useAndRestore(home: Boxes, program: Program): Promise<void
     await expectEntries('first');
     await expectNoOutsideData(server, apps);
 
+    await job.waitUntilSaved?.('first');
     await timed('the backup', () => server.run(`hearth backup now app/${program.name} ${PATIENCE}`));
     await expectEntries('first');
     await timed('the removal', () => remove(server, program.name));
@@ -82,7 +86,7 @@ async function expectNoOutsideData(server: Box, apps: string[]): Promise<void> {
 }
 
 /** Returns the first password, if the package has one. */
-async function install(server: Box, program: Omit<Program, 'open'>): Promise<string> {
+export async function install(server: Box, program: Omit<Program, 'open'>): Promise<string> {
   const { name, options = '', database } = program;
   const compose = readFileSync(join(import.meta.dirname, '../../../../charts/packages', name, 'compose.yaml'), 'utf8');
   await timed(`the image of ${name} is loaded`, async () => {
@@ -109,7 +113,7 @@ async function runUntilReady(server: Box, program: Omit<Program, 'open'>, comman
   return output;
 }
 
-async function remove(server: Box, name: string): Promise<void> {
+export async function remove(server: Box, name: string): Promise<void> {
   await server.run(`hearth uninstall ${name} --data --yes ${PATIENCE}`);
   await eventually(async () => expect(await server.run(`docker ps --all --quiet --filter name=${name}`)).toBe(''));
 }
