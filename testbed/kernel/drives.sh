@@ -12,6 +12,14 @@ story_ntfs() {
 
 # use_drive NAME FORMATTER
 use_drive() {
+    add_drive "$@"
+    back_up "$1"
+    lose_and_restore "$1" '*.jpg'
+    prints "$1" guest cat /proc/filesystems
+}
+
+# add_drive NAME FORMATTER
+add_drive() {
     local drive uuid key
     drive=/dev/$(guest lsblk --nodeps --noheadings --output NAME,SERIAL | awk -v serial="$1" '$2 == serial { print $1 }')
     quietly kernel-format guest "echo type=7 | sfdisk $drive && udevadm settle && $2 ${drive}1 && udevadm trigger --settle ${drive}1"
@@ -21,9 +29,6 @@ use_drive() {
     quietly kernel-backup guest "hearth agent approve backuptarget/$1 --yes && hearth backup add $1 --disk $uuid"
     key=$(guest "hearth backup key --target $1 2>/dev/null")
     quietly kernel-backup guest hearth backup key --target "$1" --confirm <<<"$(cut -d - -f 7- <<<"$key")"
-    back_up "$1"
-    lose_and_restore "$1" '*.jpg'
-    prints "$1" guest cat /proc/filesystems
 }
 
 back_up() {

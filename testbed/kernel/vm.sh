@@ -6,7 +6,7 @@ VM=kernel-vm SLOWDOWN=3 PATIENCE_SECONDS=900
 
 SYSTEM_PACKAGES="linux-image-amd64 initramfs-tools apparmor udev kmod mount openssh-server ${BARE_PACKAGES//,/ }"
 GUEST_PACKAGES="$SYSTEM_PACKAGES $BOX_PACKAGES docker-cli ntfs-3g exfatprogs fdisk smartmontools busybox cifs-utils nfs-kernel-server"
-GUEST_PACKAGES+=" cryptsetup-bin systemd-cryptsetup tpm2-tools conntrack"
+GUEST_PACKAGES+=" cryptsetup-bin systemd-cryptsetup tpm2-tools conntrack python3"
 # Slow enough that the power can be cut in the middle of a backup.
 USB_BYTES_PER_SECOND=400000
 

@@ -307,7 +307,12 @@ impl BackupProcedure {
 }
 
 /// Uploads the item, or returns it to an earlier phase if its local copy is lost.
-async fn upload_item(backup: &Backup, upload: Upload, source: Source, phase: &mut Phase<'_>) -> Result<(), Halt> {
+async fn upload_item(
+    backup: &Backup,
+    upload: Upload,
+    source: Source,
+    phase: &mut Phase<'_>,
+) -> Result<(), Halt> {
     let uses_other_copy = sharing::find_owner(backup, &phase.item).is_some();
     let result = phase.transfer(Work::Upload { target: upload.target, label: upload.label, source }).await;
     phase.item.phase = match result {

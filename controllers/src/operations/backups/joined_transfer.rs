@@ -166,7 +166,14 @@ impl JoinedTransfer<'_> {
                 (instance, Vec::new(), live_paths, description)
             }
             Source::SealedApp { instance, live_paths, .. } => {
-                let sealed = self.phase.home.sealed.lock().unwrap_or_else(PoisonError::into_inner).get(&instance).cloned();
+                let sealed = self
+                    .phase
+                    .home
+                    .sealed
+                    .lock()
+                    .unwrap_or_else(PoisonError::into_inner)
+                    .get(&instance)
+                    .cloned();
                 let sealed = sealed.filter(|it| it.seal.backup == backup);
                 let Some(Sealed { paths, seal }) = sealed else { return Ok(None) };
                 (instance, paths, live_paths, seal.description)

@@ -12,8 +12,8 @@ use serde_json::{Value, json};
 
 use super::failures::item;
 use super::{
-    PAUSE, Running, backup, complete, directory, home, read_state, restore_ledger, status, succeed, target, wait_until,
-    wait_until_ready, write_notes,
+    PAUSE, Running, backup, complete, directory, home, read_state, restore_ledger, status, succeed, target,
+    wait_until, wait_until_ready, write_notes,
 };
 use crate::manifests::{app, secret, with};
 use crate::shared_databases::user;

@@ -9,7 +9,8 @@ use serde_json::{Value, json};
 
 use super::failures::item;
 use super::{
-    Running, backup, cluster_object, home, read_state, status, succeed, wait_until, wait_until_ready, write_notes,
+    Running, backup, cluster_object, home, read_state, status, succeed, wait_until, wait_until_ready,
+    write_notes,
 };
 use crate::manifests::with;
 use crate::simulation::Simulation;
@@ -23,8 +24,14 @@ fn second() -> Value {
 /// there is time to interfere before `second` reaches the app.
 fn after_first_upload(seed: u64, is_due_together: bool) -> Simulation {
     let mut simulation = home(Simulation::new(seed));
-    simulation.apply(&cluster_object("BackupTarget", "usb", &json!({ "folder": "/mnt/usb", "suspend": true })));
-    wait_until(&mut simulation, "the connection", |it| status(it, "BackupTarget", "/usb")["repositoryId"].is_string());
+    simulation.apply(&cluster_object(
+        "BackupTarget",
+        "usb",
+        &json!({ "folder": "/mnt/usb", "suspend": true }),
+    ));
+    wait_until(&mut simulation, "the connection", |it| {
+        status(it, "BackupTarget", "/usb")["repositoryId"].is_string()
+    });
     simulation.faults = Box::new(|operation| match operation {
         Operation::Call(Op::RunTransfer, _) => Fault::Slow(Duration::from_secs(10)),
         _ => Fault::None,
@@ -35,7 +42,11 @@ fn after_first_upload(seed: u64, is_due_together: bool) -> Simulation {
     }
     let has_reached = |simulation: &Running, phase: &str| {
         let run = status(simulation, "Backup", "/first");
-        run["items"].as_array().into_iter().flatten().any(|it| it["item"] == "app/ledger" && it["phase"] == phase)
+        run["items"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .any(|it| it["item"] == "app/ledger" && it["phase"] == phase)
     };
     for phase in ["Stopping", "Succeeded"] {
         let is_reached = (0..600).any(|_| {
@@ -55,7 +66,10 @@ fn finish_and_restore(simulation: &mut Running) -> (bool, String) {
     let run = succeed(simulation, &second());
     wait_until_ready(simulation, "ledger");
     write_notes(simulation, "latest");
-    succeed(simulation, &cluster_object("Restore", "back", &json!({ "target": "usb", "item": "app/ledger" })));
+    succeed(
+        simulation,
+        &cluster_object("Restore", "back", &json!({ "target": "usb", "item": "app/ledger" })),
+    );
     wait_until_ready(simulation, "ledger");
     (item(&run, "app/ledger")["stoppedMilliseconds"].is_number(), read_state(simulation, "ledger").0)
 }
@@ -84,6 +98,8 @@ fn backup_makes_its_own_copy_if_the_shared_one_is_lost() {
     let mut simulation = after_first_upload(114, true);
     simulation.faults = Box::new(|_| Fault::None);
     let removal = Work::RemoveCopies { except: Vec::new() };
-    simulation.block_on(hearth_backends::Transfers::run(&simulation.machine, Lane::Backup, &removal)).unwrap();
+    simulation
+        .block_on(hearth_backends::Transfers::run(&simulation.machine, Lane::Backup, &removal))
+        .unwrap();
     assert_eq!(finish_and_restore(&mut simulation), (true, "changed".into()));
 }

@@ -287,7 +287,8 @@ impl ChangedSince<'_> {
 impl Copier for ChangedSince<'_> {
     fn is_unchanged(&self, original: &Statx, _copy: &Statx) -> bool {
         let file = (original.stx_dev_major, original.stx_dev_minor, original.stx_ino);
-        let is_open = self.open_files.contains(&file) || self.open_files.contains(&on_any_device(original.stx_ino));
+        let is_open =
+            self.open_files.contains(&file) || self.open_files.contains(&on_any_device(original.stx_ino));
         self.trusts_timestamps && original.stx_ctime.tv_sec < self.since && !is_open
     }
 
