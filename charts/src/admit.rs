@@ -144,7 +144,7 @@ fn admit_package(
     review.errors.into_result()?;
     let warnings = review.warnings.into_problems(file_names);
     let undefined_variables = loaded.undefined_variables.into_iter().collect();
-    Ok(AdmittedApp { services, main_service, warnings, undefined_variables })
+    Ok(AdmittedApp { services, main_service, warnings, undefined_variables, optional_devices: Vec::new() })
 }
 
 fn environment(values: &BTreeMap<String, Value>) -> BTreeMap<String, String> {

@@ -158,7 +158,7 @@ impl Grant {
         match self.privilege.clone() {
             Privilege::HostNetwork => host_network_sentence(),
             Privilege::Capability(name) => CapabilityGrant { name, service: None }.sentence(),
-            Privilege::UsbDevice(path) => DeviceGrant { path, service: None }.sentence(),
+            Privilege::UsbDevice(path) => DeviceGrant { path, service: None, optional: None }.sentence(),
             Privilege::HostPath(path) => {
                 text!(GrantHostPath, "Apps and shares can be given access to everything in {path}.")
             }

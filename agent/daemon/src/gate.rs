@@ -87,7 +87,8 @@ impl Declarations for StoredDeclarations {
 
     async fn container(&self, name: &str) -> Result<DeclaredContainer, GateError> {
         let object = self.find("Container", name)?;
-        let mut spec = object.typed::<Container>().map_err(|why| GateError::Unavailable(why.into()))?.spec;
+        let container = object.typed::<Container>().map_err(|why| GateError::Unavailable(why.into()))?;
+        let mut spec = container.spec.clone();
         // An agent that launches nothing has no image of its own.
         if proxy::is_proxy(&object) && self.agent.config.launches_server {
             proxy::check(&self.agent, &spec)?;
@@ -95,7 +96,8 @@ impl Declarations for StoredDeclarations {
             self.agent.approvals.check(&object).map_err(gate_error)?;
         }
         let binds = mounts::resolve(&self.agent, &object, &spec).await?;
-        let device_groups = self.find_device_groups(&spec.devices).await?;
+        let (devices, device_groups) = self.find_devices(&container).await?;
+        spec.devices = devices;
         for link in &mut spec.networks {
             link.name = self.naming.network_name(&object.key().namespace, link);
         }
@@ -188,18 +190,23 @@ impl StoredDeclarations {
         subnets.map(Subnet::gateway).collect()
     }
 
-    /// The backend finds only character devices, wherever a link leads.
-    async fn find_device_groups(&self, paths: &[String]) -> Result<Vec<u32>, GateError> {
-        let mut groups = Vec::new();
-        for path in paths {
+    /// Returns the paths and groups of the devices that the container may have now. The backend finds only character
+    /// devices, wherever a link leads, so an optional path that it does not find is left out.
+    async fn find_devices(&self, container: &Container) -> Result<(Vec<String>, Vec<u32>), GateError> {
+        let (mut paths, mut groups) = (Vec::new(), Vec::new());
+        for path in &container.spec.devices {
             Rule::Forbidden
                 .require(DeviceClass::of(path).is_some(), || format!("{path} is never granted"))?;
-            let device = self.agent.backends.host.find_devices(path).await.map_err(gate_error)?.pop();
-            groups.extend(
-                device.ok_or_else(|| GateError::NotFound(format!("device {path} is not plugged in")))?.groups,
-            );
+            match self.agent.backends.host.find_devices(path).await.map_err(gate_error)?.pop() {
+                Some(device) => {
+                    paths.push(path.clone());
+                    groups.extend(device.groups);
+                }
+                None if container.is_device_optional(path) => {}
+                None => return Err(GateError::NotFound(format!("device {path} is not plugged in"))),
+            }
         }
-        Ok(groups)
+        Ok((paths, groups))
     }
 }
 

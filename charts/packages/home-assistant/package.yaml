@@ -15,9 +15,7 @@ spec:
     Connects your smart home devices, shows them on one dashboard and runs automations, such as turning on the lights at
     sunset. Works without the manufacturers' cloud services.
   notes:
-    - >-
-      If you allow a USB stick, Home Assistant runs only while it is plugged in. Z-Wave, Thread and Matter need
-      additional servers, which aren't included. For MQTT, install Mosquitto.
+    - Z-Wave, Thread and Matter need additional servers, which aren't included. For MQTT, install Mosquitto.
   icon: home-assistant
   categories: [Home]
   links:
@@ -51,10 +49,10 @@ spec:
       de: Verbindet die Geräte deines Zuhauses, zeigt sie auf einer Seite und schaltet sie nach deinen Regeln, etwa das Licht bei Sonnenuntergang. Funktioniert ohne die Cloud der Hersteller.
       es: Conecta los dispositivos de tu casa, los muestra en una página y los controla con las reglas que escribas, como encender las luces al atardecer. Funciona sin la nube de los fabricantes.
       fr: Relie les appareils de votre maison, les affiche sur une page et les commande selon vos règles, comme allumer les lumières au coucher du soleil. Fonctionne sans le cloud des fabricants.
-    - en: If you allow a USB stick, Home Assistant runs only while it is plugged in. Z-Wave, Thread and Matter need additional servers, which aren't included. For MQTT, install Mosquitto.
-      de: Erlaubst du einen USB-Stick, läuft Home Assistant nur, solange er eingesteckt ist. Z-Wave, Thread und Matter brauchen weitere Server, die nicht enthalten sind. Installiere Mosquitto für MQTT.
-      es: Si permites un adaptador USB, Home Assistant solo funciona mientras esté conectado. Z-Wave, Thread y Matter necesitan otros servidores, que no se incluyen. Para MQTT, instala Mosquitto.
-      fr: Si vous autorisez une clé USB, Home Assistant ne fonctionne que lorsqu’elle est branchée. Z-Wave, Thread et Matter demandent d’autres serveurs, non inclus. Pour MQTT, installez Mosquitto.
+    - en: Z-Wave, Thread and Matter need additional servers, which aren't included. For MQTT, install Mosquitto.
+      de: Z-Wave, Thread und Matter brauchen weitere Server, die nicht enthalten sind. Installiere Mosquitto für MQTT.
+      es: Z-Wave, Thread y Matter necesitan otros servidores, que no se incluyen. Para MQTT, instala Mosquitto.
+      fr: Z-Wave, Thread et Matter demandent d’autres serveurs, non inclus. Pour MQTT, installez Mosquitto.
     - en: Create the owner account.
       de: Lege das Konto des Besitzers an.
       es: Crea la cuenta del propietario.

@@ -16,6 +16,8 @@ pub struct AdmittedApp {
     pub warnings: Vec<Problem>,
     /// Variables that the file uses without a value or a default, sorted.
     pub undefined_variables: Vec<String>,
+    /// The granted devices that the app's package does not require. The caller adds them, because it knows the package.
+    pub optional_devices: Vec<String>,
 }
 
 /// One service, fully resolved.

@@ -66,6 +66,7 @@ mod replicas;
 mod service;
 mod time_zone;
 mod grants;
+mod optional_devices;
 mod firewall;
 mod image_pins;
 mod image_volumes;

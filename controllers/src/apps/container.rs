@@ -10,7 +10,8 @@
 //!   complete. It also restarts a container that shares the network of another container after that one has restarted,
 //!   and runs an interrupted job again.
 //! - **Adds** the app's own hostnames to `/etc/hosts` in a new container, and reports outdated DNS servers.
-//! - **Stops** a container while one of its folders or devices is missing.
+//! - **Stops** a container while one of its folders or required devices is missing.
+//! - **Replaces** a container when an optional device is unplugged, and again when the device is back.
 //! - **Copies** files that a service wrote outside its volumes into the container that replaces it.
 //! - **Accepts** settings that Docker altered during creation, unless they give the container more access than
 //!   declared.
@@ -47,6 +48,7 @@ mod mounted_files;
 mod mounts;
 mod outside_data;
 mod grants;
+mod optional_devices;
 mod stack;
 mod own_hosts;
 mod name_servers;
@@ -219,6 +221,7 @@ impl Controller for ContainerController {
             .into_iter()
             .chain(crashes::status_events(before, after))
             .chain(grants::status_event(before, after))
+            .chain(optional_devices::status_events(before, after))
             .collect()
     }
 

@@ -39,7 +39,7 @@ pub struct Permissions {
     /// Shared folders that the app may use.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub folders: Vec<FolderGrant>,
-    /// Devices that the app may use. The app waits while any of them is unplugged.
+    /// Devices that the app may use. The app waits while a device that is not optional is unplugged.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub devices: Vec<DeviceGrant>,
     /// Linux capabilities in addition to the defaults that every app has.
@@ -253,6 +253,10 @@ pub struct DeviceGrant {
     /// service.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub service: Option<String>,
+    /// Whether the app runs without the device while it is unplugged. Defaults to true if the app's package requests
+    /// such a device without requiring it, and to false otherwise.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub optional: Option<bool>,
 }
 
 /// A Linux capability of a service.

@@ -47,6 +47,8 @@ pub const KEEP_PORTS_OPEN: &str = "hearth.dev/keep-ports-open";
 pub const SETUP_DEVICES: &str = "hearth.dev/setup-devices";
 /// Annotation on a Container: its firewall rules besides `spec.homePorts`, as JSON.
 pub const FIREWALL: &str = "hearth.dev/firewall";
+/// Annotation on a Container: the paths in `spec.devices` that it can run without, separated by spaces.
+pub const OPTIONAL_DEVICES: &str = "hearth.dev/optional-devices";
 /// Label on a Container: it is stopped because it has access that its App no longer has.
 pub const ACCESS_REVOKED: &str = "hearth.dev/access-revoked";
 /// Label on a Package: name of its CatalogSource.

@@ -40,6 +40,7 @@ mod case_steps;
 mod crash;
 #[cfg(test)]
 mod data_changes;
+mod devices;
 mod disks;
 mod domain;
 #[cfg(test)]

@@ -118,6 +118,20 @@ async fn grants_count_only_once_approved() {
 }
 
 #[tokio::test]
+async fn unplugged_optional_device_is_not_declared() {
+    let (gate, _folder) = start().await;
+    let annotations = json!({ hearth_meta::labels::OPTIONAL_DEVICES: "/dev/ttyUSB7" });
+    let metadata = json!({ "namespace": "household", "name": "web", "uid": "web", "generation": 1, "annotations": annotations });
+    let spec = json!({ "image": { "ref": "web", "digest": "sha256:a" }, "devices": ["/dev/ttyUSB7"] });
+    save(
+        &gate,
+        json!({ "apiVersion": "hearth.dev/v1", "kind": "Container", "metadata": metadata, "spec": spec }),
+    )
+    .await;
+    assert!(gate.container("hearth_household_web").await.unwrap().spec.devices.is_empty());
+}
+
+#[tokio::test]
 async fn network_cannot_take_addresses_in_use() {
     let (gate, _folder) = start().await;
     declare(&gate, "Network", "web", json!({ "subnet": "172.30.1.0/24" })).await;

@@ -13,7 +13,7 @@ use hearth_engine::controller::{Desired, StepContext, StepError, Unavailable};
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
 use hearth_kinds::{App, AppSpec};
-use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, FIREWALL, OWNER_UID, RESTART_REQUESTED_AT};
+use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, OWNER_UID, RESTART_REQUESTED_AT};
 use hearth_meta::{Reason, Text, text};
 
 use super::observe::list_children;
@@ -243,10 +243,12 @@ pub(crate) fn with_declared_fields(stored: &Object, declared: &Object) -> Object
     let mut new = stored.clone();
     new.metadata.labels = declared.metadata.labels.clone();
     new.metadata.owner_references = declared.metadata.owner_references.clone();
-    if let Some(rules) = declared.annotation(FIREWALL) {
-        new.metadata.annotations.get_or_insert_default().insert(FIREWALL.to_owned(), rules.to_owned());
-    } else if let Some(annotations) = &mut new.metadata.annotations {
-        annotations.remove(FIREWALL);
+    for name in super::children::DECLARED_ANNOTATIONS {
+        if let Some(value) = declared.annotation(name) {
+            new.metadata.annotations.get_or_insert_default().insert(name.to_owned(), value.to_owned());
+        } else if let Some(annotations) = &mut new.metadata.annotations {
+            annotations.remove(name);
+        }
     }
     if let Some(spec) = declared.body.get("spec") {
         new.body.insert("spec".into(), spec.clone());

@@ -129,6 +129,7 @@ pub(super) fn admit_app(
         );
         return Err(vec![Problem::new("spec.mainService", message)]);
     }
+    admitted.optional_devices = super::optional_devices::find_defaults(app, files, &admitted);
     databases::add_services(app, &mut admitted)?;
     let mut problems =
         [grants::check(&app.spec, &admitted), super::replicas::check(&app.spec, &admitted)].concat();

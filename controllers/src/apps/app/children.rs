@@ -13,7 +13,7 @@ use hearth_kinds::container::ContainerType;
 use hearth_kinds::network::Subnet;
 use hearth_kinds::route::ANY_PORT;
 use hearth_kinds::{Container, Database, Image, MdnsName, Network, Revision, Route, Snapshot, Volume};
-use hearth_meta::labels::{FIREWALL, NODE};
+use hearth_meta::labels::{FIREWALL, NODE, OPTIONAL_DEVICES};
 use hearth_meta::{CommonStatus, HasCommonStatus, Reason, Resource, Summary};
 
 use super::render::Rendering;
@@ -204,7 +204,10 @@ fn find_by_name<'a, K: Resource>(list: &'a [Arc<K>], name: &str) -> Option<&'a K
     list.iter().map(AsRef::as_ref).find(|child| child.name() == name)
 }
 
-/// Whether a stored child has the spec, labels, firewall rules and owner that the app declares. The subnet that the store
+/// The annotations of a child that are part of its desired state.
+pub(super) const DECLARED_ANNOTATIONS: [&str; 2] = [FIREWALL, OPTIONAL_DEVICES];
+
+/// Whether a stored child has the spec, labels, annotations and owner that the app declares. The subnet that the store
 /// chose for a network is not a difference, and neither are the port of a route and the label of its machine.
 pub(crate) fn matches_declared(declared: &Object, stored: &Object) -> bool {
     let subnet = stored.spec_of::<Network>().and_then(|spec| spec.subnet.as_ref());
@@ -222,6 +225,6 @@ pub(crate) fn matches_declared(declared: &Object, stored: &Object) -> bool {
     let [declared_labels, stored_labels] = labels;
     stored.has_spec(chosen.as_ref().unwrap_or(declared).spec())
         && declared_labels.eq(stored_labels)
-        && declared.annotation(FIREWALL) == stored.annotation(FIREWALL)
+        && DECLARED_ANNOTATIONS.iter().all(|name| declared.annotation(name) == stored.annotation(name))
         && is_owned
 }

@@ -7,7 +7,6 @@
 use hearth_engine::Object;
 use hearth_kinds::container::Firewall;
 use hearth_kinds::{App, Container};
-use hearth_meta::labels::FIREWALL;
 
 use super::render::Rendering;
 use crate::support::typed::ResourceExt;
@@ -46,11 +45,13 @@ fn limit_to_lan(app: &App, container: &mut Container) {
     }
 }
 
-/// The spec of a child, with its firewall rules if it has any.
+/// The spec of a child, with its firewall rules and optional devices if it has any.
 pub(super) fn spec_with_rules(child: &Object) -> serde_json::Value {
     let mut spec = child.spec().clone();
-    if let Some((fields, rules)) = spec.as_object_mut().zip(child.annotation(FIREWALL)) {
-        fields.insert(FIREWALL.to_owned(), rules.into());
+    for name in super::children::DECLARED_ANNOTATIONS {
+        if let Some((fields, value)) = spec.as_object_mut().zip(child.annotation(name)) {
+            fields.insert(name.to_owned(), value.into());
+        }
     }
     spec
 }

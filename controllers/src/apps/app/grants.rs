@@ -10,7 +10,7 @@ use std::path::Path;
 use hearth_charts::admit::{AdmittedApp, Service};
 use hearth_kinds::container::{ExtraHost, FolderMount, PublishedPort};
 use hearth_kinds::permissions::{DeviceGrant, FolderAccess, PortGrant, Protocol};
-use hearth_kinds::{AppSpec, ContainerSpec};
+use hearth_kinds::{AppSpec, Container, ContainerSpec};
 use hearth_meta::{GRANTABLE_CAPABILITIES, Problem, Text, text};
 
 use super::networks::is_for_stack;
@@ -73,6 +73,18 @@ pub(super) fn apply(rendering: &Rendering<'_>, service: &Service, spec: &mut Con
     let publishes_ports = !spec.ports.is_empty() && !spec.host_network;
     let mut users = super::networks::stack_users(admitted, service);
     spec.ports_closed = publishes_ports && users.any(|user| rendering.closed_services.contains(&user.name));
+}
+
+/// Marks the devices that a service can run without. A device with several grants is optional only if all of them are.
+pub(super) fn mark_optional_devices(rendering: &Rendering<'_>, service: &Service, container: &mut Container) {
+    let admitted = rendering.admitted;
+    let is_optional = |path: &&String| {
+        let grants = rendering.app().spec.permissions.devices.iter();
+        let mut own = grants.filter(|grant| grant.path == **path && has_device(admitted, grant, service));
+        own.all(|grant| grant.optional.unwrap_or_else(|| admitted.optional_devices.contains(&grant.path)))
+    };
+    let paths = Vec::from_iter(container.spec.devices.iter().filter(is_optional).cloned());
+    container.set_optional_devices(&paths);
 }
 
 /// Whether a Container has a grant that its app no longer has.

@@ -176,7 +176,7 @@ pub(super) fn record(app: &App, origin: &Origin, children: &[Arc<Object>]) -> Ve
     // The record keeps only these annotations. The first shows whether the copy of a package is current. The next three
     // restore the link to the manifest file and its overrides, and three more name the installed package. The next two
     // say which earlier data this app has replaced, and which of its files it does not list. The rest say who can reach
-    // its ports.
+    // its ports, and which devices it can run without.
     let kept = annotations.filter(|(name, _)| {
         [
             labels::RECONCILE_REQUESTED_AT,
@@ -192,6 +192,7 @@ pub(super) fn record(app: &App, origin: &Origin, children: &[Arc<Object>]) -> Ve
             labels::KEEP_PORTS_OPEN,
             labels::SETUP_DEVICES,
             labels::FIREWALL,
+            labels::OPTIONAL_DEVICES,
         ]
         .contains(&name.as_str())
     });

@@ -193,6 +193,7 @@ impl<'a> Rendering<'a> {
             let port = &mut container.spec.readiness_port;
             *port = port.or_else(|| pages::readiness_port(self, service));
             super::firewall::add(self, &mut container);
+            super::grants::mark_optional_devices(self, service, &mut container);
             self.child(container, Some(&service.name))
         };
         self.services().iter().map(container).collect()

@@ -155,7 +155,7 @@ impl ContainerController {
                 pids_limit: limit(LimitKind::Processes),
                 ..grants.with_groups(&spec.runtime_options)
             },
-            devices: spec.devices.clone(),
+            devices: grants.devices(spec),
             capabilities: spec.capabilities.clone(),
             ports: grants.ports.clone(),
             labels,

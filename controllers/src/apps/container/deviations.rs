@@ -77,8 +77,8 @@ impl ContainerController {
     async fn read_back(&self, desired: &Desired<Container>, id: &str) -> Option<ContainerObservation> {
         let observed = self.observe_container(desired).await.ok()?;
         let is_same = observed.container.as_ref().is_some_and(|container| container.id == id);
-        (is_same && diff::is_complete(desired, &observed) && observed.grants.problems.is_empty())
-            .then_some(observed)
+        let has_grants = observed.grants.problems.is_empty() && !observed.grants.is_lost;
+        (is_same && diff::is_complete(desired, &observed) && has_grants).then_some(observed)
     }
 
     /// Returns the baseline of the observed container, and removes Docker's default ulimits from the container.

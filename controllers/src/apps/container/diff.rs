@@ -327,7 +327,12 @@ fn compare_restrictions(
         &normalized(grants.with_groups(&spec.runtime_options)),
         &normalized(declared_options(container)),
     );
-    FieldDiff::compare_json(differences, "spec.devices", &sorted(&spec.devices), &sorted(&container.devices));
+    FieldDiff::compare_json(
+        differences,
+        "spec.devices",
+        &sorted(&grants.devices(spec)),
+        &sorted(&container.devices),
+    );
     FieldDiff::compare(differences, "spec.hostNetwork", &spec.host_network, &container.host_network);
     let device_numbers = container.labels.get(labels::DEVICE_NUMBERS).cloned();
     FieldDiff::compare_json(differences, "sandbox.deviceNumbers", &grants.device_label(), &device_numbers);

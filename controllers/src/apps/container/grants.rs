@@ -10,12 +10,12 @@ use hearth_backends::containers::{BindMount, ObservedContainer};
 use hearth_backends::folders::{FolderRef, FolderState, ObservedFolder};
 use hearth_engine::controller::{Desired, StatusEvent, Unavailable, Wait};
 use hearth_engine::store::EventKind;
-use hearth_kinds::container::{PublishedPort, RuntimeOptions};
+use hearth_kinds::container::{OptionalDevice, PublishedPort, RuntimeOptions};
 use hearth_kinds::paths::split_reference;
-use hearth_kinds::{Container, ContainerStatus, Folder, HOUSEHOLD, Power, SYSTEM};
+use hearth_kinds::{Container, ContainerSpec, ContainerStatus, Folder, HOUSEHOLD, Power, SYSTEM};
 use hearth_meta::{APP_CAPABILITIES, Reason, SignedDuration, Summary, Text, Timestamp, labels, text};
 
-use super::ContainerController;
+use super::{ContainerController, optional_devices};
 use crate::apps::host_ports::{check_firewall, check_listeners};
 use crate::storage::folder::{find_folder, find_problem, folder_ref};
 use crate::support::approval;
@@ -37,6 +37,8 @@ pub(super) struct ResolvedGrants {
     device_groups: Vec<u32>,
     /// The kernel's device numbers for the granted devices.
     device_numbers: Vec<u64>,
+    /// The state of each device that the container can run without.
+    pub(super) optional_devices: Vec<OptionalDevice>,
     /// Why the container cannot be created or started.
     pub(super) problems: Vec<Wait>,
     /// Whether a folder or device that the existing container uses has disappeared.
@@ -44,6 +46,13 @@ pub(super) struct ResolvedGrants {
 }
 
 impl ResolvedGrants {
+    /// Returns the devices that the container gets: those of its spec, without the optional ones that are not attached.
+    pub(super) fn devices(&self, spec: &ContainerSpec) -> Vec<String> {
+        let is_detached =
+            |path: &String| self.optional_devices.iter().any(|it| it.path == *path && !it.attached);
+        spec.devices.iter().filter(|path| !is_detached(path)).cloned().collect()
+    }
+
     /// Adds the groups that a user other than root needs for the devices.
     pub(super) fn with_groups(&self, options: &RuntimeOptions) -> RuntimeOptions {
         let mut options = options.clone();
@@ -88,6 +97,9 @@ impl ContainerController {
             self.add_ports(&mut grants, desired).await?;
             grants.problems.extend(self.find_taken_port(&grants.ports, desired, container).await?);
             grants.problems.extend(self.wait_for_setup_firewall(desired, container).await);
+        } else {
+            // A stop for a backup must not reset the delay of a device that keeps disconnecting.
+            grants.optional_devices.extend(optional_devices::stored_states(desired).cloned());
         }
         if desired.object.spec.ports_closed {
             // The ports stay unpublished while an update may still be rolled back. They were checked above anyway, so
@@ -105,7 +117,13 @@ impl ContainerController {
         }
         let desired = Desired::timeless(object);
         let mut grants = ResolvedGrants::default();
-        self.add_devices(&mut grants, &desired, None).await.ok()?;
+        for path in &desired.object.spec.devices {
+            // This includes an optional device that is connected but not attached yet.
+            let found = self.backends.host.find_devices(path).await.ok()?.pop();
+            let (groups, numbers) = found.map(|device| (device.groups, device.numbers)).unwrap_or_default();
+            grants.device_groups.extend(groups);
+            grants.device_numbers.extend(numbers);
+        }
         self.add_ports(&mut grants, &desired).await.ok()?;
         grants.fingerprint()
     }
@@ -204,7 +222,17 @@ impl ContainerController {
         container: Option<&ObservedContainer>,
     ) -> Result<(), Unavailable> {
         for path in &desired.object.spec.devices {
-            let Some(device) = self.backends.host.find_devices(path).await.map_err(unavailable)?.pop() else {
+            let found = self.backends.host.find_devices(path).await.map_err(unavailable)?.pop();
+            if desired.object.is_device_optional(path) {
+                let state = self.track_device(desired, container, path, found.as_ref()).await;
+                let is_attached = state.attached;
+                grants.optional_devices.push(state);
+                if !is_attached {
+                    grants.is_lost |= container.is_some_and(|container| container.devices.contains(path));
+                    continue;
+                }
+            }
+            let Some(device) = found else {
                 let message = text!(DeviceAwaited, "Waiting for device {path} to be plugged in");
                 grants.problems.push(wait_for_machine(Reason::DeviceMissing, message, desired.now));
                 // Earlier versions also allowed disks, which are never found. Their containers have no label.

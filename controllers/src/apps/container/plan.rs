@@ -71,6 +71,8 @@ pub(super) fn plan(desired: &Desired<Container>, observed: &ContainerObservation
             *grace = longer.max(*grace);
         }
     }
+    plan.recheck_after =
+        plan.recheck_after.or_else(|| super::optional_devices::recheck_after(desired, &observed.grants));
     // No Docker event reports that a port has opened, so poll while the container is starting.
     let plan = match &observed.container {
         Some(container) if observed.readiness.needs_probe => probe_again(plan, desired, container),
@@ -182,11 +184,12 @@ fn plan_running(
         );
         return Plan::wait(wait.until(retry_at));
     }
+    if observed.grants.is_lost && (container.state.running || container.state.status == "restarting") {
+        // The container would keep a missing disk busy, or reach the next device that gets the same number.
+        return Plan::steps(vec![stop(container)]);
+    }
     if let Some(problem) = observed.grants.problems.first() {
-        // The container would keep a missing disk busy, or keep restarting without its device.
-        let must_stop =
-            observed.grants.is_lost && (container.state.running || container.state.status == "restarting");
-        return if must_stop { Plan::steps(vec![stop(container)]) } else { Plan::wait(problem.clone()) };
+        return Plan::wait(problem.clone());
     }
     let differences = diff::creation_differences(desired, observed, container);
     if let Some(refusal) = baseline::refusal(desired, observed.baseline.as_ref(), &differences) {

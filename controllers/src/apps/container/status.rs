@@ -54,6 +54,7 @@ pub(super) fn report(
         early_check: observed.readiness.early_check.clone(),
         port: observed.readiness.port,
         listening: observed.readiness.listening.clone(),
+        optional_devices: observed.grants.optional_devices.clone(),
         outside_data: observed.outside_data.paths.clone(),
         files_set_aside: observed.outside_data.set_aside.clone(),
         ..observed_status(desired, container, observed)

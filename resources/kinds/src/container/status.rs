@@ -6,7 +6,9 @@ use hearth_meta::{CommonStatus, HasCommonStatus, Text, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{EarlyCheck, InitialSecret, ListeningPorts, NameServers, OutsidePath, PortStatus};
+use super::{
+    EarlyCheck, InitialSecret, ListeningPorts, NameServers, OptionalDevice, OutsidePath, PortStatus,
+};
 use crate::baseline::Baseline;
 use crate::fields::Limits;
 use crate::image::ImageDatabase;
@@ -105,6 +107,9 @@ pub struct ContainerStatus {
     /// DNS servers of a service that has outbound network access.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name_servers: Option<NameServers>,
+    /// The devices that the container can run without.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub optional_devices: Vec<OptionalDevice>,
     /// Up to ten paths at which the container has data outside its volumes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub outside_data: Vec<OutsidePath>,

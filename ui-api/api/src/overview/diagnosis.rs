@@ -35,6 +35,8 @@ pub enum Diagnosis {
     UpdateRolledBack,
     /// A new version of an app was not started.
     UpdateBlocked,
+    /// An app runs without an optional device. The parameter `path` names the devices.
+    DeviceDisconnected,
     /// A Folder has a new path, and files remain in its former directory. The parameter `path` names that directory.
     FilesLeftBehind,
     /// A restore replaced app data on a surviving disk that may be newer. The parameter `snapshot` names its Snapshot.
@@ -70,6 +72,7 @@ impl Diagnosis {
             | Self::LoopbackOnly
             | Self::UpdateRolledBack
             | Self::UpdateBlocked
+            | Self::DeviceDisconnected
             | Self::FilesLeftBehind
             | Self::NewerDataFound
             | Self::ReplacedDataKept

@@ -16,6 +16,7 @@ export const SEVERITY_MARKS = { Failed: 'fault', NeedsYou: 'need', Degraded: 'fl
 const MAX_NAMED = 3;
 const EXPLAINED_BY_MESSAGE = [
   'CheckFailed',
+  'DeviceDisconnected',
   'FilesLeftBehind',
   'FilesUnlisted',
   'ImageGone',

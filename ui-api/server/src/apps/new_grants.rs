@@ -38,7 +38,7 @@ pub(crate) async fn conflicts(
     let (store, host, key) = (&store.on_node(&node), &*backends.host, new.key());
     let (old, mut added) = (permissions(old), permissions(Some(new)));
     added.ports.retain(|grant| !old.ports.contains(grant));
-    added.devices.retain(|grant| !old.devices.contains(grant));
+    added.devices.retain(|grant| old.devices.iter().all(|old| old.path != grant.path));
     added.folders.retain(|grant| !old.folders.contains(grant));
     let mut conflicts = Vec::new();
     for grant in &added.ports {
@@ -49,7 +49,7 @@ pub(crate) async fn conflicts(
         {
             conflicts.push(text!(
                 GrantedDeviceUnplugged,
-                "Device {path} is not connected; the app is waiting for it",
+                "Device {path} is not connected; the app gets it when you plug it in",
                 path = grant.path
             ));
         }

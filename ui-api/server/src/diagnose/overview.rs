@@ -29,6 +29,7 @@ use hearth_controllers::support::silence::Silence;
 
 mod backups;
 pub mod causes;
+mod devices;
 mod diagnosis;
 mod fixes;
 mod lan;
@@ -109,6 +110,8 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
     issues.extend(objects.iter().filter_map(|object| updates::find_issue(object, objects, caller)));
     issues.extend(objects.iter().filter_map(|object| reach::find_issue(object, objects, caller)));
     issues.extend(objects.iter().filter_map(|object| left_data::find_issue(object, objects, caller)));
+    let reporting = objects.iter().filter(|object| !is_silent(object));
+    issues.extend(reporting.filter_map(|object| devices::find_issue(object, objects, caller)));
     issues.extend(lan::find_issue(objects, caller));
     backups::add_findings(&mut issues, objects, caller);
     let mut issues = merge_consequences(issues);

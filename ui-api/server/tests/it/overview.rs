@@ -422,6 +422,7 @@ fn examples() -> Vec<Overview> {
         .chain(homes)
         .chain([overview(&[with_open_port()])])
         .chain([overview(&[undecided])])
+        .chain([overview(&with_unplugged_device())])
         .chain(examples_on_joined_machine())
         .collect()
 }
@@ -434,6 +435,17 @@ fn app_with_replicas_is_not_offered_a_lan_block() {
         let overview = overview(&[app]);
         assert_eq!(Vec::from_iter(overview.issues[0].fixes.iter().map(|fix| fix.id.as_str())), expected);
     }
+}
+
+fn with_unplugged_device() -> [Value; 2] {
+    let mut app = object("App", "jellyfin", "Ready", "AllServicesHealthy");
+    app["spec"] = json!({ "permissions": { "devices": [{ "path": "/dev/dri" }] } });
+    let mut container = container("Ready", "InSync");
+    container["metadata"]["ownerReferences"] =
+        json!([{ "apiVersion": "hearth.dev/v1", "kind": "App", "name": "jellyfin", "uid": "jellyfin" }]);
+    container["status"]["optionalDevices"] =
+        json!([{ "path": "/dev/dri", "attached": false, "since": "2030-01-01T00:00:00Z" }]);
+    [app, container]
 }
 
 fn with_open_port() -> Value {

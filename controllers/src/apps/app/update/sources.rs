@@ -12,7 +12,7 @@ use hearth_charts::text::decode_lossy;
 use hearth_engine::controller::{Desired, content_hash, join_problems};
 use hearth_kinds::app::{AppData, AppValue, PackageSource, Permissions, SourceFile};
 use hearth_kinds::fields::Limits;
-use hearth_kinds::permissions::{FolderAccess, FolderGrant, PortGrant};
+use hearth_kinds::permissions::{DeviceGrant, FolderAccess, FolderGrant, PortGrant};
 use hearth_kinds::{App, AppPage, AppSpec};
 use hearth_meta::database::DatabaseRequest;
 use hearth_meta::labels::PACKAGE_VERSION;
@@ -79,7 +79,9 @@ impl Sources {
     /// Adds a validated source and returns its version, whose image digests are not resolved yet.
     pub(super) fn keep(&mut self, source: &Source, files: &Files) -> Version {
         let app = &source.desired.object;
-        let spec = app.spec.clone();
+        let mut spec = app.spec.clone();
+        // Whether a device is optional is not part of a version.
+        spec.permissions.devices.iter_mut().for_each(|grant| grant.optional = None);
         let package = files.get(PACKAGE_FILE).and_then(|text| PackageFile::parse(&decode_lossy(text)).ok());
         let annotated =
             app.metadata.annotations.as_ref().and_then(|annotations| annotations.get(PACKAGE_VERSION));
@@ -248,7 +250,11 @@ pub(in crate::apps::app) fn still_granted(mut kept: Permissions, now: &Permissio
         let is_read_only = grants.all(|now| now.access == FolderAccess::Read);
         Some(if is_read_only { FolderGrant { access: FolderAccess::Read, ..kept } } else { kept })
     };
-    kept.devices.retain(|kept| now.devices.iter().any(|now| now.path == kept.path));
+    let device = |kept: DeviceGrant| {
+        let same_path = now.devices.iter().filter(|now| now.path == kept.path);
+        let optional = same_path.min_by_key(|now| now.service != kept.service)?.optional;
+        Some(DeviceGrant { optional, ..kept })
+    };
     kept.capabilities.retain(|kept| now.capabilities.iter().any(|now| now.name == kept.name));
     Permissions {
         internet: now.internet,
@@ -256,7 +262,7 @@ pub(in crate::apps::app) fn still_granted(mut kept: Permissions, now: &Permissio
         lan_undecided: now.lan_undecided,
         ports: kept.ports.into_iter().filter_map(port).collect(),
         folders: kept.folders.into_iter().filter_map(folder).collect(),
-        devices: kept.devices,
+        devices: kept.devices.into_iter().filter_map(device).collect(),
         capabilities: kept.capabilities,
         host_network: kept.host_network && now.host_network,
         apps: now.apps.clone(),

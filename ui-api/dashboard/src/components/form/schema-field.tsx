@@ -100,7 +100,9 @@ function Value(props: SchemaFieldProps) {
   const shared = { label, hint, problem: form.problemAt(path) };
   const value = form.get(path) ?? schema.default;
   if (schema.type === 'object') return <p className="small soft">{texts.onlyAsText(label)}</p>;
-  if (schema.type === 'boolean') {
+  const isBoolean = schema.type === 'boolean';
+  // A boolean with named options is a list, so that it can also be left unset.
+  if (isBoolean && !options) {
     const off = isRequired || schema.default !== undefined ? false : undefined;
     return <Tick {...shared} checked={value === true} onChange={(isOn) => form.set(path, isOn || off)} />;
   }
@@ -110,7 +112,7 @@ function Value(props: SchemaFieldProps) {
     <Select
       {...shared}
       value={String(value ?? '')}
-      onChange={({ target }) => form.set(path, target.value || undefined)}
+      onChange={({ target }) => form.set(path, isBoolean && target.value ? target.value === 'true' : target.value || undefined)}
     >
       {schema.default === undefined && <option value="">{isRequired ? texts.choose : texts.automatic}</option>}
       {names.map((name) => (

@@ -49,10 +49,15 @@ export const form: Translation['form'] = {
     'spec.permissions.devices': {
       label: 'Geräte',
       item: 'Gerät',
-      hint: 'Die App wartet, solange eines davon nicht angeschlossen ist.',
+      hint: 'Die App startet neu, wenn ein Gerät wieder angeschlossen wird.',
     },
     'spec.permissions.devices.path': { label: 'Gerätepfad', hint: 'Für die GPU: /dev/dri.' },
     'spec.permissions.devices.service': part,
+    'spec.permissions.devices.optional': {
+      label: 'Solange es fehlt',
+      hint: 'Automatisch gilt die Vorgabe des Pakets. Ohne Paket stoppt die App.',
+      options: { true: 'Ohne das Gerät weiterlaufen', false: 'App stoppen' },
+    },
     'spec.permissions.apps': { label: 'Zugriff auf andere Apps', item: 'App' },
     'spec.permissions.capabilities': { label: 'Linux-Capabilities', item: 'Capability' },
     'spec.permissions.capabilities.name': {

@@ -488,6 +488,11 @@ export const reasons: Translation['reasons'] = {
     state: 'wurde nicht aktualisiert',
     advice: 'Hearth hat das Update gestoppt, bevor es Daten geändert hat. Du kannst die App weiter nutzen.',
   },
+  DeviceDisconnected: {
+    state: 'hat ein Gerät verloren',
+    title: (name) => `Ein Gerät von ${name} wurde getrennt`,
+    advice: 'Schließe das Gerät an und prüfe das Kabel, oder entferne es in der Konfiguration der App.',
+  },
   ReachUndecided: {
     state: 'nimmt Verbindungen von überall an',
     title: () => 'Dein Server nimmt Verbindungen von überall an',

@@ -49,10 +49,15 @@ const app: Record<string, FieldWords> = {
   'spec.permissions.devices': {
     label: 'Devices',
     item: 'Device',
-    hint: 'The app waits to start while any of these devices is unplugged.',
+    hint: 'The app restarts when a device is plugged in again.',
   },
   'spec.permissions.devices.path': { label: 'Device path', hint: 'For the GPU, use /dev/dri.' },
   'spec.permissions.devices.service': part,
+  'spec.permissions.devices.optional': {
+    label: 'While unplugged',
+    hint: 'Automatic follows the app’s package. Without a package, the app stops.',
+    options: { true: 'Run without the device', false: 'Stop the app' },
+  },
   'spec.permissions.apps': { label: 'Access to other apps', item: 'App' },
   'spec.permissions.capabilities': { label: 'Linux capabilities', item: 'Capability' },
   'spec.permissions.capabilities.name': {

@@ -469,6 +469,11 @@ export const reasons: Record<string, ReasonWords> = {
     state: 'wasn’t updated',
     advice: 'Hearth stopped the update before any data changed. You can keep using the app.',
   },
+  DeviceDisconnected: {
+    state: 'is missing a device',
+    title: (name) => `A device for ${name} was disconnected`,
+    advice: 'Plug the device in and check its cable, or remove it from the app’s configuration.',
+  },
   ReachUndecided: {
     state: 'accepts connections from anywhere',
     title: () => 'Your server accepts connections from anywhere',

@@ -45,10 +45,15 @@ export const form: Translation['form'] = {
     'spec.permissions.devices': {
       label: 'Dispositivos',
       item: 'Dispositivo',
-      hint: 'La app espera mientras alguno esté desconectado.',
+      hint: 'La app se reinicia cuando vuelves a conectar un dispositivo.',
     },
     'spec.permissions.devices.path': { label: 'Ruta del dispositivo', hint: 'Para la GPU, usa /dev/dri.' },
     'spec.permissions.devices.service': part,
+    'spec.permissions.devices.optional': {
+      label: 'Mientras esté desconectado',
+      hint: 'En automático decide el paquete de la app. Sin paquete, la app se detiene.',
+      options: { true: 'Funcionar sin el dispositivo', false: 'Detener la app' },
+    },
     'spec.permissions.apps': { label: 'Acceso a otras apps', item: 'App' },
     'spec.permissions.capabilities': { label: 'Capacidades de Linux', item: 'Capacidad' },
     'spec.permissions.capabilities.name': {

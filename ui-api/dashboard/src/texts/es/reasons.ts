@@ -473,6 +473,11 @@ export const reasons: Translation['reasons'] = {
     state: 'no se actualizó',
     advice: 'Hearth detuvo la actualización antes de que cambiara ningún dato. Puedes seguir usando la app.',
   },
+  DeviceDisconnected: {
+    state: 'ha perdido un dispositivo',
+    title: (name) => `Se ha desconectado un dispositivo de ${name}`,
+    advice: 'Conecta el dispositivo y revisa el cable, o quítalo en la configuración de la app.',
+  },
   ReachUndecided: {
     state: 'acepta conexiones de cualquier origen',
     title: () => 'Tu servidor acepta conexiones de cualquier origen',

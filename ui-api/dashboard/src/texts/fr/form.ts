@@ -49,10 +49,15 @@ export const form: Translation['form'] = {
     'spec.permissions.devices': {
       label: 'Appareils',
       item: 'Appareil',
-      hint: 'Elle attend tant que l’un d’eux est débranché.',
+      hint: 'L’appli redémarre quand un appareil est rebranché.',
     },
     'spec.permissions.devices.path': { label: 'Chemin de l’appareil', hint: 'Pour le GPU : /dev/dri.' },
     'spec.permissions.devices.service': part,
+    'spec.permissions.devices.optional': {
+      label: 'Tant qu’il est débranché',
+      hint: 'En automatique, le paquet de l’appli décide. Sans paquet, l’appli s’arrête.',
+      options: { true: 'Fonctionner sans l’appareil', false: 'Arrêter l’appli' },
+    },
     'spec.permissions.apps': { label: 'Accès aux autres applis', item: 'Appli' },
     'spec.permissions.capabilities': { label: 'Capacités Linux', item: 'Capacité' },
     'spec.permissions.capabilities.name': {

@@ -478,6 +478,11 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Hearth a arrêté la mise à jour avant qu’elle ne modifie des données. Vous pouvez continuer à utiliser l’appli.',
   },
+  DeviceDisconnected: {
+    state: 'a perdu un appareil',
+    title: (name) => `Un appareil ${de(name)} a été débranché`,
+    advice: 'Branchez l’appareil et vérifiez son câble, ou retirez-le de la configuration de l’appli.',
+  },
   ReachUndecided: {
     state: 'accepte toutes les connexions',
     title: () => 'Votre serveur accepte toutes les connexions',

@@ -20,6 +20,7 @@ use hearth_meta::{DeviceClass, Problem, Text, text};
 
 use super::MAX_UNKNOWN_NAMES;
 use super::observe::{Observed, TakenPort};
+use super::source::Source;
 
 /// After the id of a port, it names the decision to open that port to everybody. Otherwise the port is for the home.
 const EVERYBODY: &str = ":everybody";
@@ -41,7 +42,8 @@ pub(super) struct Grants<'a> {
     pub(super) problems: Vec<Problem>,
 }
 
-pub(super) fn decide<'a>(package: &PackageSpec, plan: &'a PlanRequest, observed: &'a Observed) -> Grants<'a> {
+pub(super) fn decide<'a>(source: &Source, plan: &'a PlanRequest, observed: &'a Observed) -> Grants<'a> {
+    let package = &source.package.file.spec;
     let requested = &package.permissions;
     let mut grants = Grants {
         decisions: &plan.grants,
@@ -58,7 +60,7 @@ pub(super) fn decide<'a>(package: &PackageSpec, plan: &'a PlanRequest, observed:
         .then(|| RequestedLan { need: Need::Required, reason: "The firewall cannot filter replicas".into() });
     for_replicas.iter().chain(&requested.lan).take(1).for_each(|request| grants.add_lan(request));
     requested.folders.iter().for_each(|folder| grants.add_folder(folder));
-    requested.devices.iter().for_each(|device| grants.add_device(device));
+    requested.devices.iter().for_each(|device| grants.add_device(device, source.is_converted));
     requested.ports.iter().for_each(|port| grants.add_port(port));
     for request in &requested.capabilities {
         grants.add_capability(request, &package.main_service);
@@ -210,8 +212,10 @@ impl Grants<'_> {
         self.warn_if_hindered(|_| warning);
     }
 
-    /// A pattern becomes one request for each device that matches it.
-    fn add_device(&mut self, request: &RequestedDevice) {
+    /// A pattern becomes one request for each device that matches it. The `need` in a converted Compose file is only a
+    /// guess, so it does not make the device optional.
+    fn add_device(&mut self, request: &RequestedDevice, is_converted: bool) {
+        let is_optional = request.need != Need::Required && !is_converted;
         let found = self.observed.devices.get(&request.path).cloned().unwrap_or_default();
         let is_pattern = request.path.ends_with('*');
         if is_pattern && found.is_empty() {
@@ -224,19 +228,27 @@ impl Grants<'_> {
             ));
         }
         let obstacle = found.is_empty().then(|| {
-            text!(
-                NoSuchDevice,
-                "This device was not found on the machine; the app would not start without it"
-            )
+            if is_optional {
+                text!(NoSuchOptionalDevice, "This device was not found on the machine")
+            } else {
+                text!(
+                    NoSuchDevice,
+                    "This device was not found on the machine; the app would not start without it"
+                )
+            }
         });
         for path in if is_pattern { found } else { vec![request.path.clone()] } {
             // The system itself may be on a USB disk.
             let need =
                 if DeviceClass::of(&path) == Some(DeviceClass::Usb) { Need::Optional } else { request.need };
             let id = format!("device:{path}");
-            let warning =
-                text!(StartsWithDevice, "The app will not start until the device {path} is connected.");
-            let grant = DeviceGrant { path, service: request.service.clone() };
+            let warning = if is_optional {
+                text!(RunsWithoutDevice, "The app will run without the device {path} until it is connected.")
+            } else {
+                text!(StartsWithDevice, "The app will not start until the device {path} is connected.")
+            };
+            let grant =
+                DeviceGrant { path, service: request.service.clone(), optional: is_optional.then_some(true) };
             let alone = Permissions { devices: vec![grant], ..Permissions::default() };
             self.add(id, alone, (need, &request.reason), obstacle.clone());
             self.warn_if_hindered(|_| warning);

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hearth_api::install::Grant;
 use hearth_engine::controller::spec_hash;
 use hearth_kinds::app::AppData;
-use hearth_kinds::permissions::Permissions;
+use hearth_kinds::permissions::{DeviceGrant, Permissions};
 use hearth_kinds::{App, AppSpec};
 use hearth_meta::backup_mode::AppBackup;
 use hearth_meta::labels::{PACKAGE_ORIGIN, PACKAGE_VERSION};
@@ -101,7 +101,8 @@ pub(super) fn annotations_with_new_tags(source: &Source, installed: &App) -> BTr
     annotations
 }
 
-/// Identifies each grant. A port stays the same one at another number of the machine.
+/// Identifies each grant. A port stays the same one at another number of the machine, and a device when it becomes
+/// optional.
 pub(super) fn permission_keys(permissions: &Permissions) -> BTreeSet<String> {
     let Permissions {
         ports,
@@ -118,7 +119,7 @@ pub(super) fn permission_keys(permissions: &Permissions) -> BTreeSet<String> {
     let ports = ports.iter().map(|port| spec_hash(&(&port.service, port.container_port, port.protocol)));
     ports
         .chain(folders.iter().map(spec_hash))
-        .chain(devices.iter().map(spec_hash))
+        .chain(devices.iter().map(|device| spec_hash(&DeviceGrant { optional: None, ..device.clone() })))
         .chain(capabilities.iter().map(spec_hash))
         .chain(apps.iter().map(spec_hash))
         .chain(host_network.then(|| "host-network".to_owned()))

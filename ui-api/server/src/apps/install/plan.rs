@@ -19,7 +19,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
     let source = source.for_app(observed.earlier_spec());
     let package = &source.package.file.spec;
     let values = values::decide(source, &request.answers, observed);
-    let grants = grants::decide(package, request, observed);
+    let grants = grants::decide(source, request, observed);
     let access = request.access.clone().or_else(|| default_access(source, request, observed));
     let mut spec = AppSpec {
         compose: Some(source.package.compose.clone()),

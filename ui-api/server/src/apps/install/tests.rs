@@ -30,7 +30,7 @@ fn grants_follow_need_machine_and_decisions() {
     let chosen = plan("home-assistant", request, |observed| {
         observed.devices.insert("/dev/serial/by-id/*".into(), vec![stick.into()]);
     });
-    let expected = json!({ "internet": true, "lan": true, "devices": [{ "path": stick }], "capabilities": [{ "name": "NET_RAW" }] });
+    let expected = json!({ "internet": true, "lan": true, "devices": [{ "path": stick, "optional": true }], "capabilities": [{ "name": "NET_RAW" }] });
     assert_eq!(json!(chosen.app.spec.permissions), expected);
 }
 
@@ -71,7 +71,7 @@ fn warns_of_each_grant_that_would_not_work() {
     let graphics = json!({ "grants": { "device:/dev/dri": true } });
     for (plan, expected) in [
         (plan("adguard-home", json!({}), take_dns), "port 54, because port 53 is in use by pi-hole"),
-        (plan("frigate", graphics, |_| {}), "until the device /dev/dri is connected"),
+        (plan("frigate", graphics, |_| {}), "will run without the device /dev/dri"),
         (plan("zigbee2mqtt", json!({}), |_| {}), "no matching device is connected"),
         (plan("jellyfin", json!({}), |observed| observed.folders.clear()), "the folder media exists"),
     ] {

@@ -163,6 +163,7 @@ fn keep_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest)
         let merged = merge_edits(installed, compose);
         (*compose, loss) = (merged.compose, merged.loss);
     }
+    adopt_optional_devices(plan);
     keep_new_grants(plan, origin.as_ref(), new.permissions.internet);
     // The new version works as before without mail, so that request must not hold up an update.
     plan.grants.retain(|grant| grant.id != grants::MAIL || request.grants.contains_key(grants::MAIL));
@@ -242,6 +243,15 @@ fn merge(spec: &mut AppSpec, new: AppSpec, origin: Option<&Origin>, request: &Pl
             Some(_) => {}
             None => spec.data.push(data),
         }
+    }
+}
+
+/// A device grant that does not say whether it is optional takes that from the package's request.
+fn adopt_optional_devices(plan: &mut InstallPlan) {
+    for device in plan.app.spec.permissions.devices.iter_mut().filter(|device| device.optional.is_none()) {
+        let mut requested = plan.grants.iter().flat_map(|grant| &grant.permissions.devices);
+        let optional = requested.find(|it| it.path == device.path).and_then(|it| it.optional);
+        device.optional = optional;
     }
 }
 

@@ -117,6 +117,9 @@ pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String 
         Diagnosis::UpdateRolledBack | Diagnosis::UpdateBlocked => {
             "Try again with `hearth upgrade KIND/NAME`, or skip this version with `hearth rollback KIND/NAME`"
         }
+        Diagnosis::DeviceDisconnected => {
+            "Plug the device in and check its cable, or remove it from the app's spec.permissions.devices"
+        }
         Diagnosis::FilesLeftBehind => {
             "Move the files into the folder or change its path back. Dismiss this warning with `hearth set KIND/NAME \
              'metadata.annotations[hearth.dev/accepted]=ANSWER'`"

@@ -45,7 +45,7 @@ impl Situation<'_> {
                 self.use_ports().into_iter().chain([self.logs(), self.configure()]).collect()
             }
             Diagnosis::LoopbackOnly => vec![self.configure(), self.logs()],
-            Diagnosis::ApprovalOnMachine => vec![self.configure()],
+            Diagnosis::ApprovalOnMachine | Diagnosis::DeviceDisconnected => vec![self.configure()],
             Diagnosis::ImageUnknown => vec![self.configure(), self.retry()],
             Diagnosis::ProxyDown | Diagnosis::PortsUnguarded => vec![self.retry()],
             Diagnosis::ReachUndecided => vec![

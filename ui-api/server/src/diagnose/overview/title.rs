@@ -64,6 +64,7 @@ pub(super) fn of(issue: &Issue) -> Text {
         D::Status(Reason::DeviceMissing) => {
             text!(TitleDeviceMissing, "A device that {name} needs is not connected")
         }
+        D::DeviceDisconnected => text!(TitleDeviceDisconnected, "A device for {name} was disconnected"),
         D::Status(Reason::Drifted) => text!(TitleDrifted, "{name} was changed outside Hearth"),
         D::ApprovalOnMachine | D::Status(Reason::ApprovalRequired) => {
             text!(TitleApproval, "{name} is waiting for approval")

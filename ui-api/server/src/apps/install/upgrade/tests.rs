@@ -41,6 +41,21 @@ fn orders_versions_by_their_numbers() {
 }
 
 #[test]
+fn granted_device_becomes_optional_without_a_question() {
+    let mut source = source(json!({"devices": [{"path": "/dev/dri", "need": "Recommended", "reason": ""}]}));
+    let mut app = plan(&source, None, &json!({"device:/dev/dri": true})).app;
+    for (is_converted, before, after) in
+        [(false, None, Some(true)), (false, Some(false), Some(false)), (true, None, None)]
+    {
+        source.is_converted = is_converted;
+        app.spec.permissions.devices[0].optional = before;
+        let next = plan(&source, Some(&app), &json!({}));
+        assert!(next.grants.is_empty());
+        assert_eq!(next.app.spec.permissions.devices[0].optional, after);
+    }
+}
+
+#[test]
 fn declined_request_is_not_new() {
     let app = plan(&with_folder("Read"), None, &json!({"folder:media": false})).app;
     let next = plan(&with_folder("Read"), Some(&app), &json!({}));
