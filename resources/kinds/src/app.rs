@@ -28,6 +28,7 @@ use crate::permissions::{rules as grants, undecided_lan};
 use crate::policy::{DataPolicy, DriftPolicy, Power};
 
 mod address;
+mod candidates;
 mod data;
 mod extra_volumes;
 mod files;
@@ -42,6 +43,7 @@ mod status;
 mod updates;
 
 pub(crate) use address::check_additional_hostname;
+pub use candidates::{RequestedBuilds, UpdateCandidate};
 pub use data::{AppData, DataClass};
 pub use extra_volumes::ExtraVolume;
 pub use files::{MAX_FILES, MAX_FILES_BYTES, SourceFile};

@@ -142,6 +142,8 @@ pub const RESTART_REQUESTED_AT: &str = "hearth.dev/restart-requested-at";
 /// Annotation on an App: pulls the tags of its images again and updates the containers whose image changed. Any new
 /// value triggers it once.
 pub const PULL_REQUESTED_AT: &str = "hearth.dev/pull-requested-at";
+/// Annotation on an App: the exact builds that an automatic pull request installs, as JSON.
+pub const PULL_BUILDS: &str = "hearth.dev/pull-builds";
 /// Annotation on an App: looks for a new version without installing it. Any new value triggers it once.
 pub const CHECK_REQUESTED_AT: &str = "hearth.dev/check-requested-at";
 /// Annotation on an App: tries the version that is held back again. Any new value triggers it once.
@@ -185,6 +187,7 @@ pub fn is_user_request(annotation: &str) -> bool {
     [ACCEPTED, EXPORTING_UNTIL, PAUSED_UNTIL, PUT_BACK_AT, RECONCILE_REQUESTED_AT, RESTART_REQUESTED_AT]
         .contains(&annotation)
         || updates.contains(&annotation)
+        || annotation == PULL_BUILDS
         || [DELETED_OBJECTS, FORMERLY_DECLARED, OVERRIDES].contains(&annotation)
         || [ACCEPT_DATA_CHANGE, IGNORE_KEPT_DATA, KEEP_SNAPSHOTS, LAST_COMMAND, LAST_EDIT, USE_KEPT_DATA]
             .contains(&annotation)

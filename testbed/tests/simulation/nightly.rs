@@ -18,7 +18,7 @@ fn page(name: &str, image: &str, policy: &str) -> Value {
     let health = json!({ "test": ["CMD", "check"], "interval": "30s", "retries": 1 });
     let web =
         json!({ "image": image, "expose": ["8080"], "volumes": ["./data:/data"], "healthcheck": health });
-    with(app(name, &json!({ "web": web })), &json!({ "updates": { "policy": policy } }))
+    with(app(name, &json!({ "web": web })), &json!({ "updates": { "policy": policy, "minimumAgeDays": 0 } }))
 }
 
 fn installed(apps: &[Value]) -> Simulation {
@@ -48,6 +48,28 @@ fn night(simulation: &mut Simulation, minutes: u64) {
 #[test]
 fn apps_are_updated_one_at_a_time() {
     update_in_one_night(2);
+}
+
+#[test]
+fn update_installs_latest_build_that_is_old_enough() {
+    let mut notes = page("notes", IMAGE, "Auto");
+    notes["spec"]["updates"] = json!({ "policy": "Auto" });
+    let mut simulation = installed(&[notes]);
+    let mut builds = Vec::new();
+    for _ in 0..3 {
+        simulation.machine.publish(IMAGE).unwrap();
+        night(&mut simulation, 2);
+        let status = status(&simulation, "notes");
+        assert!(status["update"].is_null(), "{status}");
+        assert_eq!(status["available"]["installAt"], "2026-03-05T03:00:00Z", "{status}");
+        builds.push(status["available"]["images"][0]["digest"].clone());
+    }
+    for build in &builds[..2] {
+        night(&mut simulation, 5);
+        let container = simulation.store().get(&key("Container", "notes-web")).unwrap();
+        assert_eq!(&container.spec()["image"]["digest"], build, "{}", status(&simulation, "notes"));
+        assert_eq!(status(&simulation, "notes")["update"]["phase"], "Succeeded");
+    }
 }
 
 #[test]

@@ -57,6 +57,7 @@ enum Schedule {
 enum Waiting {
     Nothing,
     ForWindow,
+    ForMinimumAge { start: Option<Timestamp> },
     ForAdminSince(Timestamp),
 }
 

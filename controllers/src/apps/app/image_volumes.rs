@@ -108,9 +108,13 @@ fn declared_paths(rendering: &Rendering<'_>, children: &Children, service: &Serv
         // The tag names another image by now.
         return pinned.volumes.iter().cloned().collect();
     }
-    let declared = status.into_iter().flat_map(|status| &status.volumes);
-    let paths = declared.map(|path| Path::new(path).components().collect::<PathBuf>());
-    paths.filter(|path| is_data_path(path)).map(|path| path.display().to_string()).collect()
+    status.into_iter().flat_map(data_paths_of).collect()
+}
+
+/// Returns the `VOLUME` paths of an image that need a data directory.
+pub(super) fn data_paths_of(image: &ImageStatus) -> impl Iterator<Item = String> {
+    let paths = image.volumes.iter().map(|path| Path::new(path).components().collect::<PathBuf>());
+    paths.filter(|path| is_data_path(path)).map(|path| path.display().to_string())
 }
 
 fn is_mounted(rendering: &Rendering<'_>, service: &Service, path: &str) -> bool {

@@ -79,6 +79,7 @@ const DECISIONS: &[Decision] = &[
             labels::PACKAGE_DIGEST,
             labels::PACKAGE_ORIGIN,
             labels::PACKAGE_VERSION,
+            labels::PULL_BUILDS,
             labels::PULL_REQUESTED_AT,
             labels::RETRY_REQUESTED_AT,
             labels::ROLLBACK,

@@ -49,7 +49,7 @@ pub struct AppStatus {
     /// A newer version that is available, unless `update` holds it back.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub available: Option<AvailableUpdate>,
-    /// The last update check, if it failed or was requested manually.
+    /// The last update check, if it failed, found a newer version or was requested manually.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub update_check: Option<UpdateCheck>,
     /// The update or rollback that is in progress, or else the last one.

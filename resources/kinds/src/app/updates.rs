@@ -5,6 +5,7 @@ use hearth_meta::{Problem, SignedDuration, Text, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::UpdateCandidate;
 use crate::revision::RevisionImage;
 
 /// When new versions are installed.
@@ -124,6 +125,14 @@ pub struct AvailableUpdate {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
     pub since: Option<Time>,
+    /// When the next automatic update is expected to start. It installs the latest version that has reached the minimum
+    /// age by then, which may be older than this one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub install_at: Option<Time>,
+    /// Whether the next automatic update is waiting for `spec.updates.minimumAgeDays`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub awaits_minimum_age: bool,
 }
 
 /// Result of the last update check.
@@ -138,6 +147,10 @@ pub struct UpdateCheck {
     #[serde(flatten, with = "field::error", default, skip_serializing_if = "Option::is_none")]
     #[schemars(!flatten, with = "Option<Text>")]
     pub error: Option<Text>,
+    /// The newer package versions and image builds, oldest first. At most eight are kept for the package and for each
+    /// service.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub candidates: Vec<UpdateCandidate>,
 }
 
 /// A version that the spec declares, but that is on hold because it failed, was refused or was rolled back.

@@ -28,7 +28,7 @@ pub(super) async fn wait_for_status(server: &TestServer, field: &str, value: &st
     server.wait_for(&format!("{field} is {value}"), async || status().filter(has_value)).await
 }
 
-/// Requests a check, and returns `status.available` without its time, and the error, if any.
+/// Requests a check, and returns `status.available` without its times, and the error, if any.
 pub(super) async fn check(server: &TestServer) -> (Value, String) {
     let request = server.store().resource_version().to_string();
     let value = json!(request);
@@ -36,6 +36,7 @@ pub(super) async fn check(server: &TestServer) -> (Value, String) {
     let mut status = wait_for_status(server, "/updateCheck/requestedAt", &request).await;
     if let Some(available) = status["available"].as_object_mut() {
         available.remove("since");
+        available.remove("installAt");
     }
     (status["available"].clone(), status["updateCheck"]["error"].as_str().unwrap_or_default().to_owned())
 }
@@ -175,7 +176,7 @@ fn fake_new_package_is_installed_unless_it_asks_for_more() {
 
         // The window is open in whatever time zone this machine is.
         begin_night(server);
-        let auto = json!({ "policy": "Auto", "window": { "start": "00:00", "end": "23:59" } });
+        let auto = json!({ "policy": "Auto", "minimumAgeDays": 0, "window": { "start": "00:00", "end": "23:59" } });
         edit(server, move |app| app["spec"]["updates"] = auto.clone()).await;
         let update = &wait_for_status(server, "/update/phase", "Succeeded").await["update"];
         assert_eq!(

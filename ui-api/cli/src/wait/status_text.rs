@@ -24,10 +24,12 @@ pub(crate) fn argument(target: &Target) -> String {
 
 pub(crate) fn policy(app: &ApiObject) -> String {
     let updates = as_kind::<App>(app).and_then(|app| app.spec.updates).unwrap_or_default();
+    let days = updates.minimum_age().as_hours() / 24;
+    let age = if days == 0 { String::new() } else { format!(", minimum age {days}d") };
     let window = updates.window.unwrap_or_default();
     match updates.policy {
         UpdatePolicy::Manual => "Manual".into(),
-        UpdatePolicy::Auto => format!("Auto, {}-{}", window.start, window.end),
+        UpdatePolicy::Auto => format!("Auto, {}-{}{age}", window.start, window.end),
     }
 }
 
@@ -39,6 +41,12 @@ pub(crate) fn available(status: &AppStatus) -> Option<String> {
         Some(version) => format!("version {version} with new permissions"),
         None => format!("new build of {}", services.join(", ")),
     })
+}
+
+/// When the next automatic update starts, such as `in 2d3h`.
+pub(crate) fn next_automatic(status: &AppStatus, now: Timestamp) -> Option<String> {
+    let seconds = status.available.as_ref()?.install_at.as_ref()?.0.duration_since(now).as_secs();
+    Some(if seconds > 0 { format!("in {}", duration::format(seconds)) } else { "due now".into() })
 }
 
 pub(crate) fn held(status: &AppStatus) -> Option<String> {
@@ -151,6 +159,7 @@ pub(crate) fn details(target: &Target, app: &ApiObject, now: Timestamp) -> Vec<S
         ("Policy", Some(policy(app))),
         ("Data", (!data.is_empty()).then(|| data.join(", "))),
         ("Available", available(&status).map(install)),
+        ("Auto-update", next_automatic(&status, now)),
         ("Action needed", found.and_then(|found| found.message.clone()).map(String::from)),
         ("Check failed", status.update_check.clone().and_then(|check| check.error).map(String::from)),
         ("Last update", update.map(|update| dated_outcome(update, now))),

@@ -1,9 +1,10 @@
 //! Finds new versions of apps, and requests the updates of those with the policy `Auto`.
 //!
 //! [`search`] asks the registries and the catalog; the App controller reports the result in `status.available`.
-//! [`policy`] decides which app is next, and [`baseline`] what counts as new. An update is requested with the same
-//! annotations that a user uses, and the App controller carries it out. The policy reads only stored objects, so
-//! after a restart it neither repeats an attempt nor starts a second update beside the first.
+//! [`policy`] decides which app is next, [`baseline`] what counts as new, and [`minimum_age`] what is old enough. An
+//! update is requested with the same annotations that a user uses, and the App controller carries it out. The policy
+//! reads only stored objects, so after a restart it neither repeats an attempt nor starts a second update beside the
+//! first.
 //!
 //! This is a task and not a controller, because updating one app at a time concerns all apps, and the catalog is not
 //! in the store.
@@ -18,14 +19,16 @@ use hearth_controllers::support::silence::Silence;
 use hearth_engine::store::Watch;
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions, pause};
 use hearth_kinds::App;
+use hearth_kinds::app::RequestedBuilds;
 use hearth_kinds::health_issue::gates;
-use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, PULL_REQUESTED_AT, RETRY_REQUESTED_AT};
+use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, PULL_BUILDS, PULL_REQUESTED_AT, RETRY_REQUESTED_AT};
 use hearth_meta::node::node_of;
 use hearth_meta::text;
 use k8s_openapi::jiff::tz::TimeZone;
 use kube::ResourceExt;
+use minimum_age::Selection;
 use policy::Action;
-pub(crate) use policy::{is_busy, opening_day};
+pub(crate) use policy::{is_busy, next_opening_day, opening, opening_day};
 use search::{Packages, Search};
 use tokio_util::sync::CancellationToken;
 
@@ -36,6 +39,8 @@ use crate::config::Config;
 use crate::machine::joined::{JoinedMachines, reach};
 
 mod baseline;
+mod candidates;
+mod minimum_age;
 mod policy;
 mod search;
 
@@ -121,12 +126,12 @@ impl Updater {
             .filter(|app| policy::is_due(app, &now) && !self.is_paused(app) && !self.is_blocked(app))
         {
             let search = app.uid().and_then(|uid| searches.get(&uid));
-            let Some(action) = search.and_then(|search| search.action(app)) else { continue };
+            let Some(selection) = search.and_then(|search| search.selection(app)) else { continue };
             // If a new version of Hearth fails, its store goes back to before this update.
             if self.backends.releases.inspect().await.is_ok_and(|report| report.is_changing()) {
                 return;
             }
-            match self.request(app, action).await {
+            match self.request(app, selection).await {
                 Ok(()) => return,
                 Err(error) => tracing::warn!(
                     name = app.name_any(),
@@ -153,12 +158,18 @@ impl Updater {
     }
 
     /// Writes the new spec and the request together, unless the App has changed since it was read.
-    async fn request(&self, app: &App, action: Action) -> anyhow::Result<()> {
+    async fn request(&self, app: &App, selection: Selection) -> anyhow::Result<()> {
+        let Selection { action, version, builds } = selection;
         let options = WriteOptions::controller("updates");
         let mut planned = app.clone();
         if action == Action::InstallPackage {
-            let offer = self.plan_package(app, &Packages::new(), &self.reported_tag(app)).await?;
-            let Some((_, plan)) = offer.filter(|(available, _)| available.message.is_none()) else {
+            let packages = Packages::new();
+            let tags = version.as_ref().map_or_else(|| self.reported_tag(app), |it| it.tag.as_slice().to_vec());
+            let offer = self.plan_package(app, &packages, &tags).await?;
+            let is_selected = version.as_ref().zip(packages.get()).is_none_or(|(version, catalog)| {
+                minimum_age::is_installable(version, (app, catalog), &tags)
+            });
+            let Some((_, plan)) = offer.filter(|(available, _)| is_selected && available.message.is_none()) else {
                 anyhow::bail!("the catalog has changed");
             };
             upgrade::save_secrets(&self.store, &plan, &options).await?;
@@ -167,6 +178,10 @@ impl Updater {
         let request = format!("{AUTOMATIC_REQUEST_PREFIX}{:.0}", self.store.clock().now());
         if action == Action::Retry {
             planned.annotations_mut().insert(RETRY_REQUESTED_AT.to_owned(), request.clone());
+        }
+        if !builds.is_empty() {
+            let builds = RequestedBuilds { request: request.clone(), images: builds };
+            planned.annotations_mut().insert(PULL_BUILDS.to_owned(), builds.annotation());
         }
         planned.annotations_mut().insert(PULL_REQUESTED_AT.to_owned(), request);
         Ok(self.save(app, planned, &options).await?)

@@ -11,10 +11,9 @@ use hearth_backends::saved_item::is_future;
 use hearth_kinds::app::UpdateWindow;
 use hearth_meta::{SignedDuration, Time, Timestamp};
 use k8s_openapi::jiff::Zoned;
-use k8s_openapi::jiff::civil::Date;
 
 use super::{Job, Schedule, Waiting};
-use crate::apps::updates::opening_day;
+use crate::apps::updates::{next_opening_day, opening, opening_day};
 use crate::job_log::JobRecord;
 
 const MAX_MISSED_WINDOWS: u32 = 3;
@@ -77,6 +76,10 @@ pub(super) fn assess(job: &Job, record: &mut JobRecord, now: &Zoned, elapsed: Du
                 opened_on.or_else(|| next_opening_day(window, now)).and_then(|day| opening(window, day, now));
             match waiting {
                 Waiting::Nothing => reset(record),
+                Waiting::ForMinimumAge { start } => {
+                    reset(record);
+                    next_run = start.or(next_run);
+                }
                 Waiting::ForAdminSince(since) => {
                     reset(record);
                     record.is_overdue = time.duration_since(*since).as_hours() >= MAX_WAIT_DAYS * 24;
@@ -157,16 +160,4 @@ fn count_windows(window: &UpdateWindow, since: Timestamp, now: &Zoned) -> Option
     let first = next_opening_day(window, &since.to_zoned(now.time_zone().clone()))?;
     let unfinished = opening_day(window, now).or_else(|| next_opening_day(window, now))?;
     u32::try_from(unfinished.duration_since(first).as_hours() / 24).ok()
-}
-
-fn next_opening_day(window: &UpdateWindow, after: &Zoned) -> Option<Date> {
-    let today = after.date();
-    if opening(window, today, after)? > after.timestamp() { Some(today) } else { today.tomorrow().ok() }
-}
-
-/// When the window opens on this day, in the time zone of `local`.
-fn opening(window: &UpdateWindow, day: Date, local: &Zoned) -> Option<Timestamp> {
-    let (start, _) = window.minutes()?;
-    let time = day.at(i8::try_from(start / 60).ok()?, i8::try_from(start % 60).ok()?, 0, 0);
-    local.time_zone().to_timestamp(time).ok()
 }

@@ -44,6 +44,9 @@ fn describe_app_update(store: &Store, app: &Object) -> Option<Job> {
         Some(found) if found.message.is_some() => {
             found.since.as_ref().map_or(Waiting::Nothing, |since| Waiting::ForAdminSince(since.0))
         }
+        Some(found) if found.awaits_minimum_age => {
+            Waiting::ForMinimumAge { start: found.install_at.as_ref().map(|time| time.0) }
+        }
         Some(_) => Waiting::ForWindow,
     };
     let is_running = last.is_some_and(|update| !update.phase.is_finished());

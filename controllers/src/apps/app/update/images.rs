@@ -15,6 +15,7 @@ use super::journal::Transaction;
 use super::version::Version;
 use crate::apps::app::children::Children;
 use crate::apps::app::image_pins::{has_lost_image, has_moving_tag};
+use crate::apps::app::image_volumes::data_paths_of;
 use crate::apps::app::observe::AppObservation;
 use crate::apps::app::render::Rendering;
 use crate::apps::image::{is_unknown_image, pinned, pull_result};
@@ -50,7 +51,40 @@ pub(in crate::apps::app) fn needed_images(observed: &AppObservation) -> Vec<Obje
             }
         }
     }
+    if let (Some(transaction), Some(target)) = (&updates.journal.transaction, &updates.target) {
+        let target = observed.render(target);
+        for service in target.services() {
+            let exact = requested_build(transaction, &target, service, children);
+            let image = exact.map(|exact| target.image(&exact, false));
+            let missing = image.filter(|image| images.iter().all(|known| known.name() != image.name()));
+            images.extend(missing);
+        }
+    }
     images
+}
+
+/// Returns the digest that the transaction's request has chosen for a service.
+fn requested_digest<'a>(transaction: &'a Transaction, service: &Service) -> Option<&'a String> {
+    let mut builds = transaction.builds.iter().filter(|_| has_moving_tag(service));
+    builds.find(|it| it.service == service.name && it.reference == service.image).map(|it| &it.digest)
+}
+
+/// Whether the request has chosen the build that the service already runs.
+fn keeps_build(transaction: &Transaction, service: &Service) -> bool {
+    let running = transaction.from.pinned_image(&service.name).filter(|it| it.reference == service.image);
+    requested_digest(transaction, service).is_some_and(|digest| running.and_then(|it| it.digest.as_ref()) == Some(digest))
+}
+
+/// Returns the service with its requested new build referenced by digest, if the pull of its tag got a different build.
+fn requested_build(
+    transaction: &Transaction,
+    target: &Rendering<'_>,
+    service: &Service,
+    children: &Children,
+) -> Option<Service> {
+    let digest = requested_digest(transaction, service).filter(|_| !keeps_build(transaction, service))?;
+    let tagged = pulled_image(transaction, service, children.image(&target.image_name(service))?).ok()??;
+    (tagged.pinned_id()? != digest).then(|| Service { image: pinned(&service.image, digest), ..service.clone() })
 }
 
 /// Returns the service with its image referenced by digest, if its tag names a different image on this machine.
@@ -122,18 +156,24 @@ pub(super) fn resolve(
     let mut version = transaction.to.clone();
     let mut is_complete = true;
     for service in target.services() {
+        let requested = requested_build(transaction, target, service, children);
         let exact = service_by_digest(target, service, children).filter(|_| transaction.is_rollback());
-        let image = children.image(&target.image_name(exact.as_ref().unwrap_or(service)));
-        let pulled = image.map(|image| pulled_image(transaction, service, image)).transpose()?.flatten();
+        let source = requested.as_ref().or(exact.as_ref()).unwrap_or(service);
+        let image = children.image(&target.image_name(source));
+        let pulled = image.map(|image| pulled_image(transaction, source, image)).transpose()?.flatten();
         let (Some(pulled), Some(pin)) = (pulled, version.images.get_mut(&service.name)) else {
             is_complete = false;
             continue;
         };
         let follows_tag = pin.digest.is_none()
-            || !transaction.requests.is_empty()
+            || !transaction.requests.is_empty() && !keeps_build(transaction, service)
             || has_lost_image(target, service, children);
         if follows_tag && !transaction.is_rollback() {
             pin.digest = pulled.pinned_id().map(str::to_owned);
+            if requested.is_some() && !service.job {
+                // The tag's Image describes a different build, which may keep its data at other paths.
+                pin.volumes = data_paths_of(pulled).collect();
+            }
         }
     }
     Ok(is_complete.then_some(version))

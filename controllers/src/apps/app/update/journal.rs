@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use hearth_kinds::App;
 use hearth_kinds::app::{HookEvent, HookResult, ImageUpdate, UpdateHazard, UpdateStatus, UpdateTrigger};
+use hearth_kinds::revision::RevisionImage;
 use hearth_meta::labels::{MIGRATION_REQUESTED_AT, PULL_REQUESTED_AT, RETRY_REQUESTED_AT, ROLLBACK};
 use hearth_meta::text::field;
 use hearth_meta::{Text, Time, text};
@@ -70,6 +71,9 @@ pub(in crate::apps::app) struct Transaction {
     pub(super) trigger: UpdateTrigger,
     /// The request annotations that this transaction carries out.
     pub(super) requests: Requests,
+    /// The builds that the pull request installs, whichever builds their tags point to.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) builds: Vec<RevisionImage>,
     pub(super) from: Version,
     pub(super) to: Version,
     /// The version that the spec declared when the transaction began.
@@ -128,6 +132,7 @@ impl Transaction {
             stage: Stage::Pulling,
             trigger,
             requests: Requests::new(),
+            builds: Vec::new(),
             from: from.clone(),
             to: declared.clone().with_digests_of(from),
             declared: declared.clone(),

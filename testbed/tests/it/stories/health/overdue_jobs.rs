@@ -51,7 +51,7 @@ fn fake_missed_windows_are_reported_and_run_on_request() {
         let channel = json!({ "webhook": { "url": webhook.url } });
         server.apply(&object("NotificationChannel", "household", "hook", &channel)).await;
         let mut notes = web_app(server, "notes").await;
-        notes["spec"]["updates"] = json!({ "policy": "Auto" });
+        notes["spec"]["updates"] = json!({ "policy": "Auto", "minimumAgeDays": 0 });
         server.install(&notes).await;
         server.cli(&["machine", "set", "--auto-update", "security"]).await;
         let job = find_job(server, "SystemUpdate").await;

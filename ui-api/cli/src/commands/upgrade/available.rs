@@ -113,9 +113,11 @@ pub(super) async fn list(client: &Client, out: &Output) -> Outcome {
         );
         let otherwise = if error.is_some() { "unknown" } else { "up to date" };
         let available = status_text::available(&status).or_else(|| status_text::held(&status));
+        let next = status_text::next_automatic(&status, client.now());
+        let next = next.map(|time| format!(" (auto-update {time})")).unwrap_or_default();
         table.push(vec![
             target.name.clone(),
-            available.unwrap_or_else(|| otherwise.into()),
+            available.map_or_else(|| otherwise.into(), |available| format!("{available}{next}")),
             status_text::policy(app),
             status.update.map(|update| status_text::dated_outcome(&update, client.now())).unwrap_or_default(),
         ]);

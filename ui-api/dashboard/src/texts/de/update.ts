@@ -28,6 +28,7 @@ export const update: Translation['update'] = {
     build: 'Ein neuerer Build ist verfügbar',
     asksMore: 'Das Update fordert neue Berechtigungen an und muss von dir geprüft werden.',
     automatic: (start) => `Wird ab ${start} automatisch installiert.`,
+    afterMinimumAge: (time) => `Das nächste automatische Update folgt nach der Wartezeit am ${time}.`,
   },
   outcome: {
     updated: (version) => `Auf ${versionOr(version, 'einen neueren Build')} aktualisiert`,
@@ -142,6 +143,8 @@ export const update: Translation['update'] = {
     window: (start, end) => `Zwischen ${start} und ${end}.`,
     limits: { start: 'Beginn', end: 'Ende' },
     clock: 'In der Zeitzone des Servers.',
+    minimumAge: 'Wartezeit (Tage)',
+    minimumAgeHint: 'Ab dem ersten Fund einer Version, damit ein fehlerhaftes Release zurückgezogen werden kann.',
     nightly: 'Hearth aktualisiert die ausgewählten Apps nachts.',
     more: 'Zeitplan oder Snapshot-Einstellungen ändern',
     failed: (reason) => `Es wurde nichts geändert: ${reason}`,

@@ -30,6 +30,7 @@ export const update = {
     build: 'A newer build is available',
     asksMore: 'This update requests new permissions, so you need to review it.',
     automatic: (start: string) => `It will be installed automatically after ${start}.`,
+    afterMinimumAge: (time: string) => `The next automatic update is on ${time}, after the waiting period.`,
   },
   outcome: {
     updated: (version: Version) => `Updated to ${versionOr(version, 'a newer build')}`,
@@ -143,6 +144,8 @@ export const update = {
     window: (start: string, end: string) => `Between ${start} and ${end}.`,
     limits: { start: 'Start time', end: 'End time' },
     clock: 'In the server’s time zone.',
+    minimumAge: 'Waiting period (days)',
+    minimumAgeHint: 'Counted from when Hearth first finds a version, so that a broken release can be withdrawn.',
     nightly: 'Hearth updates the selected apps overnight.',
     more: 'Change the schedule or snapshot settings',
     failed: (reason: string) => `Couldn’t change the setting: ${reason}`,

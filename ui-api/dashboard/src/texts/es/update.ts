@@ -28,6 +28,7 @@ export const update: Translation['update'] = {
     build: `Hay ${NEWER}`,
     asksMore: 'Esta actualización pide permisos nuevos, así que debes revisarla.',
     automatic: (start) => `Se instalará automáticamente a partir de las ${start}.`,
+    afterMinimumAge: (time) => `La próxima actualización automática será el ${time}, tras el periodo de espera.`,
   },
   outcome: {
     updated: (version) => `Actualizada a ${versionOr(version, NEWER)}`,
@@ -142,6 +143,8 @@ export const update: Translation['update'] = {
     window: (start, end) => `Entre las ${start} y las ${end}.`,
     limits: { start: 'No antes de las', end: 'No después de las' },
     clock: 'En la zona horaria del servidor.',
+    minimumAge: 'Periodo de espera (días)',
+    minimumAgeHint: 'Desde que Hearth encuentra una versión, para dar tiempo a retirarla si es defectuosa.',
     nightly: 'Hearth actualiza por la noche las apps marcadas.',
     more: 'Cambiar el horario o las instantáneas',
     failed: (reason) => `No se hizo el cambio: ${reason}`,

@@ -28,6 +28,7 @@ export const update: Translation['update'] = {
     build: 'Une révision plus récente est disponible',
     asksMore: 'Cette mise à jour demande de nouvelles autorisations : vous devez la vérifier.',
     automatic: (start) => `Installation automatique à partir de ${start}.`,
+    afterMinimumAge: (time) => `La prochaine mise à jour automatique aura lieu le ${time}, après le délai d’attente.`,
   },
   outcome: {
     updated: (version) => `Mise à jour vers ${versionOr(version, NEWER)} réussie`,
@@ -142,6 +143,8 @@ export const update: Translation['update'] = {
     window: (start, end) => `Entre ${start} et ${end}.`,
     limits: { start: 'Début', end: 'Fin' },
     clock: 'À l’heure du serveur.',
+    minimumAge: 'Délai d’attente (jours)',
+    minimumAgeHint: 'À compter de la détection d’une version, pour permettre son retrait si elle est défectueuse.',
     nightly: 'La nuit, Hearth met à jour les applis cochées.',
     more: 'Modifier l’horaire ou les instantanés',
     failed: (reason) => `Rien n’a été modifié : ${reason}`,

@@ -73,11 +73,21 @@ pub(super) fn is_due(app: &App, now: &Zoned) -> bool {
         && status.common.observed_generation == app.metadata.generation
         && status.common.summary == Some(Summary::Ready);
     let window = updates.window.clone().unwrap_or_default();
-    let night = |time: Timestamp| opening_day(&window, &time.to_zoned(now.time_zone().clone()));
-    let tonight = night(now.timestamp());
+    updates.policy == UpdatePolicy::Auto && is_working && unused_opening_day(app, &window, now).is_some()
+}
+
+/// The day on which the window opened; `None` if it is closed at that time, or an update was already tried in it.
+fn unused_opening_day(app: &App, window: &UpdateWindow, time: &Zoned) -> Option<Date> {
+    let night = |attempt: Timestamp| opening_day(window, &attempt.to_zoned(time.time_zone().clone()));
     let attempts = [last_request(app), last_update(app).map(|update| update.started_at.0)];
-    let is_tried = attempts.into_iter().any(|attempt| attempt.and_then(night) == tonight);
-    updates.policy == UpdatePolicy::Auto && is_working && tonight.is_some() && !is_tried
+    opening_day(window, time).filter(|day| attempts.into_iter().all(|it| it.and_then(night) != Some(*day)))
+}
+
+/// The start of the first window in which the app can be updated from `earliest` on. That window may be open already.
+pub(super) fn next_window(app: &App, earliest: &Zoned) -> Option<Timestamp> {
+    let window = app.spec.updates.as_ref()?.window.clone().unwrap_or_default();
+    let day = unused_opening_day(app, &window, earliest).or_else(|| next_opening_day(&window, earliest))?;
+    opening(&window, day, earliest)
 }
 
 /// The day on which the window opened; `None` if it is closed at that time.
@@ -87,6 +97,19 @@ pub(crate) fn opening_day(window: &UpdateWindow, time: &Zoned) -> Option<Date> {
     let since_start = |minute: i64| (minute - i64::from(start)).rem_euclid(MINUTES_PER_DAY);
     let day = if minute < i64::from(start) { time.date().yesterday().ok()? } else { time.date() };
     (since_start(minute) < since_start(end.into())).then_some(day)
+}
+
+/// The day on which the window opens next.
+pub(crate) fn next_opening_day(window: &UpdateWindow, after: &Zoned) -> Option<Date> {
+    let today = after.date();
+    if opening(window, today, after)? > after.timestamp() { Some(today) } else { today.tomorrow().ok() }
+}
+
+/// When the window opens on this day, in the time zone of `local`.
+pub(crate) fn opening(window: &UpdateWindow, day: Date, local: &Zoned) -> Option<Timestamp> {
+    let (start, _) = window.minutes()?;
+    let time = day.at(i8::try_from(start / 60).ok()?, i8::try_from(start % 60).ok()?, 0, 0);
+    local.time_zone().to_timestamp(time).ok()
 }
 
 /// Whether other apps have to wait for an update of this one.

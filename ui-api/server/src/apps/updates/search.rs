@@ -8,18 +8,20 @@ use hearth_controllers::apps::app::Finding;
 use hearth_controllers::apps::image::{find_credentials, pull_secrets};
 use hearth_engine::controller::{join_problems, spec_hash};
 use hearth_engine::{Key, Query, WriteError, WriteOptions};
-use hearth_kinds::app::{AvailableUpdate, UpdateCheck};
+use hearth_kinds::app::{AvailableUpdate, UpdateCandidate, UpdateCheck};
 use hearth_kinds::core::Secret;
 use hearth_kinds::revision::RevisionImage;
 use hearth_kinds::{App, CatalogSource, Image};
 use hearth_meta::labels::{CHECK_REQUESTED_AT, DECLARED_IN, PACKAGE};
-use hearth_meta::{Reason, Text, text};
+use hearth_meta::{Reason, Text, Timestamp, text};
 use kube::ResourceExt;
 use tokio::sync::OnceCell;
 
 use super::Updater;
 use super::baseline::{Baseline, last_update};
-use super::policy::{self, Action};
+use super::candidates::MinimumAge;
+use super::minimum_age::{self, Offer, Selection};
+use super::policy;
 use crate::apps::catalog::Entries;
 use crate::apps::install::observe::Observer;
 use crate::apps::install::origin::Origin;
@@ -48,7 +50,9 @@ pub(super) struct Search {
     /// When the registries are asked next, on the monotonic clock.
     due: Option<Duration>,
     /// With the [`state_hash`] of the app that it was decided for.
-    action: Option<(Action, String)>,
+    selection: Option<(Selection, String)>,
+    /// The inputs of `package` for which the package's candidates were last updated.
+    tracked_inputs: String,
 }
 
 #[derive(Default)]
@@ -61,8 +65,31 @@ struct Answer<T> {
 
 impl Search {
     /// What the policy would request, unless the app has changed since the search.
-    pub(super) fn action(&self, app: &App) -> Option<Action> {
-        self.action.as_ref().filter(|(_, state)| *state == state_hash(app)).map(|(action, _)| *action)
+    pub(super) fn selection(&self, app: &App) -> Option<Selection> {
+        self.selection.clone().filter(|(_, state)| *state == state_hash(app)).map(|(selection, _)| selection)
+    }
+
+    /// Returns the app's candidates after this search. `tags` are those that its package version was chosen from.
+    fn track(
+        &mut self,
+        known: &[UpdateCandidate],
+        (app, baseline): (&App, &Baseline),
+        (packages, tags): (&Packages, &[String]),
+        age: &MinimumAge<'_>,
+    ) -> Vec<UpdateCandidate> {
+        let mut candidates = Vec::from_iter(known.iter().filter(|it| it.service.is_none()).cloned());
+        if !is_from_catalog(app) {
+            candidates.clear();
+        } else if let Some(catalog) = packages.get().filter(|_| self.tracked_inputs != self.package.inputs) {
+            candidates = minimum_age::track_package(candidates, (app, catalog), (tags, self.tags.as_deref()), age);
+            self.tracked_inputs.clone_from(&self.package.inputs);
+        }
+        for installed in baseline.images() {
+            let mut newer = self.images.found.iter();
+            let latest = newer.find(|it| it.service == installed.service && it.reference == installed.reference);
+            candidates.extend(age.track_builds(known, installed, latest, self.images.error.is_none()));
+        }
+        candidates
     }
 }
 
@@ -72,13 +99,14 @@ fn state_hash(app: &App) -> String {
 
 impl Updater {
     pub(super) async fn refresh(&self, search: &mut Search, app: &App, packages: &Packages) {
-        let requested_at = app.annotations().get(CHECK_REQUESTED_AT).cloned();
         let Some(baseline) = Baseline::load(&self.store, app) else {
+            let requested_at = app.annotations().get(CHECK_REQUESTED_AT).cloned();
             let known = self.findings.get(app);
             if known.check.requested_at != requested_at {
                 // Answers the request now. The error makes the search follow as soon as it can.
                 let error = Some(text!(StillInstalling, "the app is still being installed or updated"));
-                self.findings.publish(app, Finding { check: UpdateCheck { requested_at, error }, ..known });
+                let check = UpdateCheck { requested_at, error, ..known.check };
+                self.findings.publish(app, Finding { available: known.available, check });
                 search.images.inputs.clear();
             }
             return;
@@ -86,18 +114,35 @@ impl Updater {
         self.refresh_images(search, app, &baseline, packages).await;
         let tags = search.tags.clone().unwrap_or_else(|| self.reported_tag(app));
         self.refresh_package(&mut search.package, app, (packages, &tags)).await;
+        self.publish(search, (app, baseline), (packages, &tags));
+    }
+
+    /// Decides on the next automatic update, and reports the result of the search.
+    fn publish(&self, search: &mut Search, (app, baseline): (&App, Baseline), sources: (&Packages, &[String])) {
+        let (known, now) = (self.findings.get(app), self.store.clock().now());
+        let age_of = |time: Timestamp| self.store.age_of(time);
+        let duration = app.spec.updates.clone().unwrap_or_default().minimum_age();
+        let age = MinimumAge { duration, now, age_of: &age_of };
+        let candidates = search.track(&known.check.candidates, (app, &baseline), sources, &age);
         let mut found =
             AvailableUpdate { images: search.images.found.clone(), ..search.package.found.clone() };
         let decision = policy::decide(app, &baseline, &found);
-        search.action = decision.clone().ok().flatten().map(|action| (action, state_hash(app)));
+        let offer = Offer { app, baseline: &baseline, found: &found, candidates: &candidates, age: &age };
+        let next = decision.clone().ok().flatten().and_then(|action| offer.find_next(action));
+        if let Some((_, wait)) = &next {
+            minimum_age::announce(&mut found, app, *wait, (now, &self.time_zone));
+        }
+        search.selection = next.filter(|(_, wait)| wait.is_zero()).map(|(it, _)| (it, state_hash(app)));
         found.message = found.message.or(decision.err());
-        let known = self.findings.get(app).available.map(|(known, _)| known);
-        found.since = Some(policy::waiting_since(app, known.as_ref(), &found, self.store.clock().now()));
+        let known = known.available.map(|(known, _)| known);
+        found.since = Some(policy::waiting_since(app, known.as_ref(), &found, now));
         let is_newer = found.version.is_some() || !found.images.is_empty();
         let error =
             search.images.error.clone().or(search.package.error.clone()).map(|error| error.map(shorten));
         let available = is_newer.then_some((found, baseline.revision));
-        self.findings.publish(app, Finding { available, check: UpdateCheck { requested_at, error } });
+        let requested_at = app.annotations().get(CHECK_REQUESTED_AT).cloned();
+        let check = UpdateCheck { requested_at, error, candidates };
+        self.findings.publish(app, Finding { available, check });
     }
 
     /// Asks the registries when it is time, on request, and when a reported image or error may no longer apply.
@@ -108,7 +153,7 @@ impl Updater {
         let secrets: Vec<_> = secrets.map(|key| Some(self.store.get(&key)?.resource_version())).collect();
         let inputs = spec_hash(&(&baseline.running, &baseline.held, secrets, last_update(app)));
         let is_reported =
-            check.error.is_some() || available.as_ref().is_some_and(|(found, _)| !found.images.is_empty());
+            check.error.is_some() || check.candidates.iter().any(|candidate| candidate.service.is_some()) || available.as_ref().is_some_and(|(found, _)| !found.images.is_empty());
         let is_requested = check.requested_at.as_ref() != app.annotations().get(CHECK_REQUESTED_AT);
         let now = self.store.clock().elapsed();
         let is_due = now >= *search.due.get_or_insert(now + FIRST_DELAY);
@@ -295,11 +340,10 @@ impl Updater {
             version: Some(package.version),
             tag,
             notes: package.release_notes.as_deref().map(shorten),
-            images: Vec::new(),
             new_permissions: plan.grants.iter().map(|grant| grant.sentence.clone()).collect(),
             message,
             needs_confirmation,
-            since: None,
+            ..AvailableUpdate::default()
         };
         Ok(Some((available, plan)))
     }

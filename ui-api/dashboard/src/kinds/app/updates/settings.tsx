@@ -6,11 +6,12 @@ import { type Form, listAt } from '../../../components/form/form';
 import { t } from '../../../texts/texts';
 import { Field, Select, Tick } from '../../../ui/field';
 import { RegistryAccounts } from './registry-accounts';
-import { DEFAULT_WINDOW } from './status';
+import { DEFAULT_MINIMUM_AGE_DAYS, DEFAULT_WINDOW } from './status';
 
 const { policy, classes, page } = t.update;
 const POLICY = ['spec', 'updates', 'policy'];
 const WINDOW = ['spec', 'updates', 'window'];
+const MINIMUM_AGE = ['spec', 'updates', 'minimumAgeDays'];
 const DATA = ['spec', 'data'];
 
 export default function UpdateSettings({ app, form }: { app: App; form: Form }) {
@@ -29,6 +30,7 @@ export default function UpdateSettings({ app, form }: { app: App; form: Form }) 
           <WindowFields form={form} />
         </FocusTarget>
       )}
+      {isAutomatic && <MinimumAgeField form={form} />}
       <DataClasses directories={app.status?.data ?? []} form={form} />
       <FocusTarget name="registry">
         <RegistryAccounts app={app} form={form} />
@@ -55,6 +57,23 @@ function WindowFields({ form }: { form: Form }) {
         ))}
       </div>
     </div>
+  );
+}
+
+function MinimumAgeField({ form }: { form: Form }) {
+  const days = form.get(MINIMUM_AGE);
+  return (
+    <Field
+      type="number"
+      min={0}
+      max={90}
+      label={policy.minimumAge}
+      hint={policy.minimumAgeHint}
+      placeholder={String(DEFAULT_MINIMUM_AGE_DAYS)}
+      problem={form.problemAt(MINIMUM_AGE)}
+      value={typeof days === 'number' ? days : ''}
+      onChange={({ target }) => form.set(MINIMUM_AGE, target.value === '' ? undefined : Number(target.value))}
+    />
   );
 }
 

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import type { App } from '../../../api/resources';
 import type { Update } from '../../../api/updates';
+import { dayAndTime } from '../../../lib/format';
 import { t } from '../../../texts/texts';
-import { canUndo, describeOutcome, hasOffer, updateProgress } from './status';
+import { canUndo, describeOffer, describeOutcome, hasOffer, updateProgress } from './status';
 
 const NOW = new Date('2026-03-10T12:00:00Z');
 const updateWith = (fields: Partial<Update>) =>
@@ -33,4 +34,10 @@ test('offers no update while one is running', () => {
 test('shows no progress while a stopped app awaits its start', () => {
   expect(updateProgress(appIn('Starting', 'Stopped'))).toBeUndefined();
   expect(updateProgress(appIn('Snapshotting', 'Stopped'))?.short).toBe(t.update.phases.Snapshotting);
+});
+
+test('names the date of an update that waits for its minimum age', () => {
+  const available = { awaitsMinimumAge: true, installAt: NOW.toISOString() };
+  const app = { metadata: {}, spec: { updates: { policy: 'Auto' } }, status: { available } } as App;
+  expect(describeOffer(app).detail).toContain(dayAndTime(NOW));
 });

@@ -10,6 +10,7 @@ const texts = t.update;
 type Step = keyof typeof texts.phases;
 
 export const DEFAULT_WINDOW = { start: '03:00', end: '05:00' };
+export const DEFAULT_MINIMUM_AGE_DAYS = 3;
 const DAY = 86_400_000;
 /** How much is done when a phase begins. Phases are not numbered, because most updates skip some. */
 const DONE: Record<Step, number> = {
@@ -55,11 +56,16 @@ export function hasOffer(app: App): boolean {
 
 export function describeOffer(app: App): { title: string; detail: string } {
   const { version, images = [], newPermissions = [], message } = app.status?.available ?? {};
+  const { installAt, awaitsMinimumAge } = app.status?.available ?? {};
   const obstacle = newPermissions.length > 0 ? texts.offer.asksMore : message;
   const builds = [...new Set(images.map(({ reference }) => shortImage(reference)))].join(', ');
+  const automatic =
+    awaitsMinimumAge && installAt
+      ? texts.offer.afterMinimumAge(dayAndTime(new Date(installAt)))
+      : texts.offer.automatic(windowOf(app).start);
   return {
     title: version ? texts.offer.version(version) : texts.offer.build,
-    detail: obstacle ?? (isAutomatic(app) ? texts.offer.automatic(windowOf(app).start) : builds),
+    detail: obstacle ?? (isAutomatic(app) ? automatic : builds),
   };
 }
 
