@@ -126,7 +126,12 @@ pub struct ObservedImage {
     pub has_health_check: bool,
     pub command: Vec<String>,
     pub env: BTreeMap<String, String>,
+    /// The value of [`SOURCE_LABEL`], which is untrusted text.
+    pub source: Option<String>,
 }
+
+/// The OCI label with the URL of an image's source code.
+pub const SOURCE_LABEL: &str = "org.opencontainers.image.source";
 
 /// The user of a container's first process.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

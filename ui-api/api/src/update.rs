@@ -54,6 +54,10 @@ pub struct UpdatePlan {
     pub earlier_revision: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub release_notes: Option<String>,
+    /// HTTP or HTTPS links to the upstream release notes, or to the source code if their location is unknown. Only a dry
+    /// run lists them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub release_links: Vec<String>,
     /// What the user must do before this update, according to the package's `confirmUpdates`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub confirmations: Vec<String>,

@@ -15,7 +15,7 @@ use bollard::query_parameters::RemoveImageOptionsBuilder;
 use futures::FutureExt;
 use hearth_backends::archive::Archive;
 use hearth_backends::containers::ImageDefaults;
-use hearth_backends::images::{ObservedImage, PullProgress, RegistryCredentials, RunUser, is_rate_limited};
+use hearth_backends::images::{ObservedImage, PullProgress, RegistryCredentials, RunUser, SOURCE_LABEL, is_rate_limited};
 use hearth_backends::{BackendError, Images};
 
 use crate::client::{Docker, WRITE_TIMEOUT};
@@ -185,6 +185,7 @@ fn observed_from(reference: &Reference<'_>, response: ImageInspect) -> ObservedI
         has_health_check: health_check.is_some_and(|check| check.is_enabled()),
         command: config.cmd.unwrap_or_default(),
         env: env_from(config.env.as_deref()),
+        source: config.labels.and_then(|mut labels| labels.remove(SOURCE_LABEL)),
     }
 }
 

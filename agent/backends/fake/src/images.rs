@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use async_trait::async_trait;
 use hearth_backends::archive::{Archive, empty_directory};
 use hearth_backends::containers::ImageDefaults;
-use hearth_backends::images::{Images, ObservedImage, PullProgress, RegistryCredentials, RunUser};
+use hearth_backends::images::{Images, ObservedImage, PullProgress, RegistryCredentials, RunUser, SOURCE_LABEL};
 use hearth_backends::{Backend, BackendError, BackendEvent, Op};
 use hearth_kinds::container::HealthCheck;
 use serde::{Deserialize, Serialize};
@@ -217,6 +217,7 @@ impl Images for Machine {
                 has_health_check: image.defaults.health_check.as_ref().is_some_and(HealthCheck::is_enabled),
                 command: image.defaults.command.clone(),
                 env: image.defaults.env.clone(),
+                source: image.defaults.labels.get(SOURCE_LABEL).cloned(),
             }))
         })
         .await

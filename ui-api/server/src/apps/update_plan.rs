@@ -12,6 +12,7 @@ use hearth_kinds::{App, AppStatus, Revision, Snapshot};
 use kube::ResourceExt;
 
 pub(crate) mod cautions;
+pub(crate) mod release_notes;
 pub(crate) mod rollback;
 pub(crate) mod update;
 

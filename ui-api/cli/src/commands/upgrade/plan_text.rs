@@ -38,6 +38,7 @@ pub(super) fn update_lines(
     [
         vec![format!("{title} {target}{}", versions(change))],
         section("Release notes:", plan.release_notes.iter().flat_map(|notes| notes.lines())),
+        section("Upstream release notes:", &plan.release_links),
         section("Changes:", edit.iter().skip(1).map(|line| line.strip_prefix("    ").unwrap_or(line))),
         section("Images:", images),
         section("New questions:", plan.questions.iter().flat_map(|it| question_lines(it, &options.answers))),

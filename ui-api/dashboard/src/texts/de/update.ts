@@ -69,6 +69,7 @@ export const update: Translation['update'] = {
     otherBuild: (image) => `Ein anderer Build von ${image}`,
     added: (image) => `Fügt ${image} hinzu`,
     removed: (image) => `Entfernt ${image}`,
+    releaseLinks: 'Versionshinweise',
     news: 'Neuerungen',
     data: 'Daten',
     folders: (paths) => `Ordner „${paths.join('“, „')}“`,

@@ -71,6 +71,7 @@ export const update = {
     otherBuild: (image: string) => `A different build of ${image}`,
     added: (image: string) => `Adds ${image}`,
     removed: (image: string) => `Removes ${image}`,
+    releaseLinks: 'Release notes',
     news: 'What’s new',
     data: 'App data',
     folders: (paths: string[]) => `the ${paths.length === 1 ? 'folder' : 'folders'} “${paths.join('”, “')}”`,

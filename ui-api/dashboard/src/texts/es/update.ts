@@ -69,6 +69,7 @@ export const update: Translation['update'] = {
     otherBuild: (image) => `Otra revisión de ${image}`,
     added: (image) => `Añade ${image}`,
     removed: (image) => `Quita ${image}`,
+    releaseLinks: 'Notas de la versión',
     news: 'Novedades',
     data: 'Datos',
     folders: (paths) => `${paths.length === 1 ? 'la carpeta' : 'las carpetas'} «${paths.join('», «')}»`,

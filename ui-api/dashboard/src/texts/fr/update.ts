@@ -69,6 +69,7 @@ export const update: Translation['update'] = {
     otherBuild: (image) => `Une autre révision ${de(image)}`,
     added: (image) => `Ajoute ${image}`,
     removed: (image) => `Retire ${image}`,
+    releaseLinks: 'Notes de version',
     news: 'Nouveautés',
     data: 'Données',
     folders: (paths) => `${paths.length === 1 ? 'le dossier' : 'les dossiers'} « ${paths.join(' », « ')} »`,

@@ -24,7 +24,7 @@ use crate::apps::install::source::Source;
 use crate::apps::install::upgrade;
 use crate::apps::install::versions;
 use crate::apps::update_plan::update::Update;
-use crate::apps::update_plan::{InstalledApp, cautions, rollback};
+use crate::apps::update_plan::{InstalledApp, cautions, release_notes, rollback};
 use crate::endpoint::JsonBody;
 use crate::http::machine_backends;
 use crate::http::state::{ServerAccess, ServerAuthorizer};
@@ -53,6 +53,7 @@ pub(super) async fn update(
     plan.change.notes.extend(cautions::about_dns(&app.installed.app).filter(|_| plan.has_changes));
     if options.dry_run {
         app.measure(&mut plan).await;
+        plan.release_links = app.find_release_links(&plan.change).await;
         return Ok(Json(plan));
     }
     check_approved(&plan.change, options.digest.as_ref())?;
@@ -250,6 +251,17 @@ impl<'a> WritableApp<'a> {
         if let Ok(Ok(estimate)) = tokio::time::timeout(MEASURE_TIMEOUT, estimate).await {
             (plan.snapshot_bytes, plan.free_bytes) = (Some(estimate.data_bytes), Some(estimate.free_bytes));
             plan.change.problems.extend(estimate.shortage().map(|message| Problem::new("", message)));
+        }
+    }
+
+    async fn find_release_links(&self, change: &VersionChange) -> Vec<String> {
+        let catalog = self.access.state().catalog.list(self.access.store()).await;
+        let package = versions::find_entry(&catalog, &self.installed.app).map(|(_, it)| &it.package.file.spec);
+        let backends = machine_backends::find_backends(&self.access, self.stored.node()).ok();
+        let search = release_notes::find_links(change, package, backends.as_ref().map(|it| &*it.images));
+        match tokio::time::timeout(MEASURE_TIMEOUT, search).await {
+            Ok(links) => links,
+            Err(_) => release_notes::find_links(change, package, None).await,
         }
     }
 

@@ -90,6 +90,22 @@ function PreparationFact({ steps, isDone, onChange }: PreparationProps) {
   );
 }
 
+/** A link shows its whole URL, because an image's publisher chooses where it leads. */
+function ReleaseLinksFact({ links }: { links: string[] }) {
+  if (links.length === 0) return null;
+  return (
+    <Fact label={texts.releaseLinks}>
+      {links.map((url) => (
+        <p key={url} className="release-link">
+          <a href={url} target="_blank" rel="noreferrer">
+            {url}
+          </a>
+        </p>
+      ))}
+    </Fact>
+  );
+}
+
 interface UpdateFactsProps {
   plan: UpdatePlan;
   decisions: Decisions;
@@ -111,6 +127,7 @@ export function UpdateFacts({ plan, decisions, onDecide, isPrepared, onPrepared 
           <div className="release-notes">{plan.releaseNotes}</div>
         </Fact>
       )}
+      <ReleaseLinksFact links={plan.releaseLinks ?? []} />
       {hazards.length > 0 && (
         <Fact label={texts.database}>
           <div className="hazards">
