@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use hearth_engine::Clock;
 use hearth_fake::Behaviour;
+use hearth_meta::Timestamp;
 use hearth_meta::labels::ROLLBACK;
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};
@@ -70,6 +71,23 @@ fn update_installs_latest_build_that_is_old_enough() {
         assert_eq!(&container.spec()["image"]["digest"], build, "{}", status(&simulation, "notes"));
         assert_eq!(status(&simulation, "notes")["update"]["phase"], "Succeeded");
     }
+}
+
+#[test]
+fn starting_update_is_rolled_back_at_the_shown_deadline() {
+    let broken = "registry.home/web:2";
+    let mut simulation = installed(&[page("notes", IMAGE, "Manual")]);
+    simulation.machine.set_behaviour(broken, Behaviour::Unhealthy);
+    simulation.apply(&page("notes", broken, "Manual"));
+    wait(&mut simulation, 1);
+    let starting = status(&simulation, "notes")["update"].take();
+    assert_eq!(starting["phase"], "Starting", "{starting}");
+    simulation.settle();
+    let ended = status(&simulation, "notes")["update"].take();
+    assert!(ended["phase"] == "RolledBack" && ended["deadline"].is_null(), "{ended}");
+    let second = |time: &Value| time.as_str().unwrap().parse::<Timestamp>().unwrap().as_second();
+    let delay = second(&ended["finishedAt"]) - second(&starting["deadline"]);
+    assert!((0..90).contains(&delay), "{starting} {ended}");
 }
 
 #[test]

@@ -15,7 +15,9 @@ use bollard::query_parameters::RemoveImageOptionsBuilder;
 use futures::FutureExt;
 use hearth_backends::archive::Archive;
 use hearth_backends::containers::ImageDefaults;
-use hearth_backends::images::{ObservedImage, PullProgress, RegistryCredentials, RunUser, SOURCE_LABEL, is_rate_limited};
+use hearth_backends::images::{
+    ObservedImage, PullProgress, RegistryCredentials, RunUser, SOURCE_LABEL, is_rate_limited,
+};
 use hearth_backends::{BackendError, Images};
 
 use crate::client::{Docker, WRITE_TIMEOUT};

@@ -8,7 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use async_trait::async_trait;
 use hearth_backends::archive::{Archive, empty_directory};
 use hearth_backends::containers::ImageDefaults;
-use hearth_backends::images::{Images, ObservedImage, PullProgress, RegistryCredentials, RunUser, SOURCE_LABEL};
+use hearth_backends::images::{
+    Images, ObservedImage, PullProgress, RegistryCredentials, RunUser, SOURCE_LABEL,
+};
 use hearth_backends::{Backend, BackendError, BackendEvent, Op};
 use hearth_kinds::container::HealthCheck;
 use serde::{Deserialize, Serialize};

@@ -28,6 +28,7 @@ pub(super) mod collation;
 mod crash_loop;
 pub(super) mod data;
 mod databases;
+mod deadline;
 mod health;
 mod held_version;
 pub(super) mod images;

@@ -189,6 +189,11 @@ pub struct UpdateStatus {
     /// Time at which it started.
     #[schemars(with = "hearth_meta::schema_types::DateTime")]
     pub started_at: Time,
+    /// In the phase `Starting`, the time at which Hearth gives up and rolls back if the app is not ready. A crash can end
+    /// the update earlier, and the time moves when one of several services becomes ready.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub deadline: Option<Time>,
     /// Time at which it ended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]

@@ -176,7 +176,8 @@ fn fake_new_package_is_installed_unless_it_asks_for_more() {
 
         // The window is open in whatever time zone this machine is.
         begin_night(server);
-        let auto = json!({ "policy": "Auto", "minimumAgeDays": 0, "window": { "start": "00:00", "end": "23:59" } });
+        let auto =
+            json!({ "policy": "Auto", "minimumAgeDays": 0, "window": { "start": "00:00", "end": "23:59" } });
         edit(server, move |app| app["spec"]["updates"] = auto.clone()).await;
         let update = &wait_for_status(server, "/update/phase", "Succeeded").await["update"];
         assert_eq!(

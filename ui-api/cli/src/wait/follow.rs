@@ -6,7 +6,7 @@ use std::time::Duration;
 use hearth_api::update::Requests;
 use hearth_kinds::app::{UpdatePhase, UpdateStatus, UpdateTrigger};
 use hearth_meta::labels::{PULL_REQUESTED_AT, RECONCILE_REQUESTED_AT};
-use hearth_meta::{Reason, Summary};
+use hearth_meta::{Reason, Summary, Timestamp};
 use serde_json::json;
 
 use super::last_output::read_excerpts;
@@ -21,6 +21,8 @@ use crate::wait::{Goal, WaitResult, wait_until};
 
 /// Large images over a home connection, and then a copy of large data.
 const TIMEOUT: Duration = Duration::from_secs(3600);
+/// A deadline that moves by less than this is not printed again.
+const DEADLINE_TOLERANCE: Duration = Duration::from_secs(120);
 const OUTPUT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Whether the requests were carried out, or cannot continue without a user.
@@ -130,6 +132,7 @@ async fn show_progress(
     out: &Output,
 ) -> Result<ApiObject, Failure> {
     let (mut app, mut shown, mut drawn) = (ApiObject::default(), String::new(), 0);
+    let mut shown_deadline = None;
     let show = |object: Option<&ApiObject>| {
         app = object.cloned().unwrap_or_default();
         let step = Some(step_of(&app)).filter(|step| !step.is_empty() && *step != shown);
@@ -139,6 +142,12 @@ async fn show_progress(
             }
             out.note(&format!("{target}: {step}"));
             shown = step;
+        }
+        if let Some(deadline) = new_deadline(&app, &mut shown_deadline, client.now()) {
+            if drawn > 0 {
+                drawn = out.draw(drawn, &[]);
+            }
+            out.note(&format!("  {deadline}"));
         }
         if out.is_live() && !out.is_quiet() {
             drawn = out.draw(drawn, &[format!("  {}", state_of(out, &app))]);
@@ -158,6 +167,17 @@ async fn show_progress(
     let hint =
         format!("the server will continue when it can; see `hearth why {}`", status_text::argument(target));
     Err(Failure::new(exit, message).hint(hint))
+}
+
+/// Describes the update's deadline if it differs from the one that was `shown`, and records it there.
+fn new_deadline(app: &ApiObject, shown: &mut Option<Timestamp>, now: Timestamp) -> Option<String> {
+    let update = status_of(app).update?;
+    let deadline = update.deadline.as_ref()?.0;
+    if shown.is_some_and(|shown| shown.duration_since(deadline).unsigned_abs() < DEADLINE_TOLERANCE) {
+        return None;
+    }
+    *shown = Some(deadline);
+    status_text::deadline(&update, now)
 }
 
 /// Empty if no update is in progress.

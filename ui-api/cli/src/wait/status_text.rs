@@ -66,6 +66,12 @@ pub(crate) fn activity(phase: UpdatePhase) -> &'static str {
     }
 }
 
+/// When Hearth gives up on a version that is starting.
+pub(crate) fn deadline(update: &UpdateStatus, now: Timestamp) -> Option<String> {
+    let left = duration::format(update.deadline.as_ref()?.0.duration_since(now).as_secs());
+    Some(format!("Hearth rolls back if the app isn't ready within {left}"))
+}
+
 /// Whether a rollback has only declined the version that was held back or being installed.
 fn is_skip(update: &UpdateStatus) -> bool {
     update.to_revision.as_ref() == Some(&update.from_revision) && update.snapshot.is_none()
@@ -163,6 +169,7 @@ pub(crate) fn details(target: &Target, app: &ApiObject, now: Timestamp) -> Vec<S
         ("Action needed", found.and_then(|found| found.message.clone()).map(String::from)),
         ("Check failed", status.update_check.clone().and_then(|check| check.error).map(String::from)),
         ("Last update", update.map(|update| dated_outcome(update, now))),
+        ("Deadline", update.and_then(|update| deadline(update, now))),
         ("Cause", update.and_then(|update| update.message.clone()).map(String::from)),
         (
             "Warning",

@@ -164,12 +164,15 @@ impl Updater {
         let mut planned = app.clone();
         if action == Action::InstallPackage {
             let packages = Packages::new();
-            let tags = version.as_ref().map_or_else(|| self.reported_tag(app), |it| it.tag.as_slice().to_vec());
+            let tags =
+                version.as_ref().map_or_else(|| self.reported_tag(app), |it| it.tag.as_slice().to_vec());
             let offer = self.plan_package(app, &packages, &tags).await?;
-            let is_selected = version.as_ref().zip(packages.get()).is_none_or(|(version, catalog)| {
-                minimum_age::is_installable(version, (app, catalog), &tags)
-            });
-            let Some((_, plan)) = offer.filter(|(available, _)| is_selected && available.message.is_none()) else {
+            let is_selected = version
+                .as_ref()
+                .zip(packages.get())
+                .is_none_or(|(version, catalog)| minimum_age::is_installable(version, (app, catalog), &tags));
+            let Some((_, plan)) = offer.filter(|(available, _)| is_selected && available.message.is_none())
+            else {
                 anyhow::bail!("the catalog has changed");
             };
             upgrade::save_secrets(&self.store, &plan, &options).await?;

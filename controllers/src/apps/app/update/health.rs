@@ -69,10 +69,7 @@ pub(super) fn check_health(
     let mut clock = Deadlines::new(rendering, children, since);
     if transaction.snapshot.is_none() {
         // An update without a snapshot has not stopped the old containers yet, so add the time that they need to stop.
-        let graces =
-            rendering.services().iter().map(|service| service.stop_grace.unwrap_or(MAINTENANCE_GRACE));
-        let longest = graces.max().unwrap_or_default().as_secs().cast_signed();
-        clock.last = after(clock.last, SignedDuration::from_secs(longest));
+        clock.last = after(clock.last, time_to_stop(rendering));
     }
     let changed: Vec<String> = transaction
         .to
@@ -119,7 +116,7 @@ pub(super) fn is_any_working(children: &Children) -> bool {
     children.containers.iter().filter_map(|container| container.status.as_ref()).any(is_working)
 }
 
-fn is_working(status: &ContainerStatus) -> bool {
+pub(super) fn is_working(status: &ContainerStatus) -> bool {
     status.common.reason == Some(Reason::Starting) && status.state.as_deref() == Some("running")
 }
 
@@ -231,4 +228,33 @@ fn has_recovered(status: &ContainerStatus) -> bool {
 
 fn after(time: Timestamp, duration: SignedDuration) -> Timestamp {
     time.saturating_add(duration).unwrap_or(Timestamp::MAX)
+}
+
+/// Returns the latest time at which the update fails if no container makes progress.
+pub(super) fn latest_failure(
+    transaction: &Transaction,
+    rendering: &Rendering<'_>,
+    children: &Children,
+    since: Timestamp,
+) -> Timestamp {
+    let clock = Deadlines::new(rendering, children, since);
+    let is_failing = |name: &str| {
+        let summary = children.container(&rendering.container_name(name)).and_then(ResourceExt::summary);
+        matches!(summary, Some(Summary::Failed | Summary::Degraded | Summary::NeedsYou))
+    };
+    let mut services =
+        rendering.services().iter().filter(|it| !transaction.failing_before.contains(&it.name));
+    if services.any(|service| is_failing(&service.name)) {
+        clock.own
+    } else if transaction.snapshot.is_none() {
+        after(clock.last, time_to_stop(rendering))
+    } else {
+        clock.last
+    }
+}
+
+/// Returns the longest grace period of the app's services.
+fn time_to_stop(rendering: &Rendering<'_>) -> SignedDuration {
+    let graces = rendering.services().iter().map(|service| service.stop_grace.unwrap_or(MAINTENANCE_GRACE));
+    SignedDuration::from_secs(graces.max().unwrap_or_default().as_secs().cast_signed())
 }

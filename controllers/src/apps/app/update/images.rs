@@ -72,7 +72,8 @@ fn requested_digest<'a>(transaction: &'a Transaction, service: &Service) -> Opti
 /// Whether the request has chosen the build that the service already runs.
 fn keeps_build(transaction: &Transaction, service: &Service) -> bool {
     let running = transaction.from.pinned_image(&service.name).filter(|it| it.reference == service.image);
-    requested_digest(transaction, service).is_some_and(|digest| running.and_then(|it| it.digest.as_ref()) == Some(digest))
+    requested_digest(transaction, service)
+        .is_some_and(|digest| running.and_then(|it| it.digest.as_ref()) == Some(digest))
 }
 
 /// Returns the service with its requested new build referenced by digest, if the pull of its tag got a different build.
@@ -84,7 +85,8 @@ fn requested_build(
 ) -> Option<Service> {
     let digest = requested_digest(transaction, service).filter(|_| !keeps_build(transaction, service))?;
     let tagged = pulled_image(transaction, service, children.image(&target.image_name(service))?).ok()??;
-    (tagged.pinned_id()? != digest).then(|| Service { image: pinned(&service.image, digest), ..service.clone() })
+    (tagged.pinned_id()? != digest)
+        .then(|| Service { image: pinned(&service.image, digest), ..service.clone() })
 }
 
 /// Returns the service with its image referenced by digest, if its tag names a different image on this machine.

@@ -26,6 +26,7 @@ pub(in crate::apps::app) fn add_to_status(status: &mut AppStatus, observed: &App
         let usable =
             snapshot.filter(|snapshot| snapshot.is_usable() && update.phase == UpdatePhase::Succeeded);
         update.undo_until = usable.and_then(|snapshot| snapshot.status.as_ref()?.expires_at.clone());
+        update.deadline = super::deadline::find(observed).map(Time);
         update.held = hold.is_some() && update.phase.is_finished();
         update.held_images = hold.and_then(|hold| hold.version.pinned_images()).unwrap_or_default();
         update.failures = hold.map_or(0, |hold| hold.failures);
@@ -86,6 +87,7 @@ fn in_progress(transaction: &Transaction) -> UpdateStatus {
         from_version: from.label(service),
         to_version: to.label(service),
         started_at: transaction.started_at.clone(),
+        deadline: None,
         finished_at: None,
         downtime_seconds: None,
         snapshot: transaction.snapshot.clone(),

@@ -15,7 +15,8 @@ use crate::third_party_controller::client;
 pub(super) async fn open_window(server: &TestServer) {
     let since_midnight = server.store().clock().now().as_second().unsigned_abs() % 86_400;
     server.advance_clock(Duration::from_secs(86_400 - since_midnight + 190 * 60));
-    let auto = json!({ "policy": "Auto", "minimumAgeDays": 0, "window": { "start": "00:00", "end": "23:59" } });
+    let auto =
+        json!({ "policy": "Auto", "minimumAgeDays": 0, "window": { "start": "00:00", "end": "23:59" } });
     edit(server, move |app| app["spec"]["updates"] = auto.clone()).await;
     // If the policy began its sleep after the clock moved, only a change of the app wakes it within a minute.
     check(server).await;

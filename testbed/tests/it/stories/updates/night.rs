@@ -58,7 +58,8 @@ async fn install_automatic(server: &TestServer, name: &str, image: &str) -> Note
     let mut app = manifest(name, image);
     // Twenty health checks per second would keep a small machine busy.
     app["spec"]["compose"] = app["spec"]["compose"].as_str().unwrap().replace("\"1s\"", "\"4s\"").into();
-    app["spec"]["updates"] = json!({ "policy": "Auto", "minimumAgeDays": 0, "window": { "start": "00:00", "end": "06:00" } });
+    app["spec"]["updates"] =
+        json!({ "policy": "Auto", "minimumAgeDays": 0, "window": { "start": "00:00", "end": "06:00" } });
     server.apply(&app).await;
     Notebook::fill(server, name).await
 }

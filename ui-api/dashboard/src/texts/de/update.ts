@@ -21,6 +21,7 @@ export const update: Translation['update'] = {
     Restoring: 'Daten werden wiederhergestellt',
   },
   cancel: 'Update abbrechen',
+  deadline: (time) => `Ist die App bis zum ${time} nicht bereit, setzt Hearth sie zurück.`,
   continues: 'Hearth macht weiter, wenn du diese Seite schließt.',
   recovering: 'Die neue Version hat nicht funktioniert, deshalb setzt Hearth die App auf die frühere zurück.',
   offer: {

@@ -23,6 +23,7 @@ export const update = {
     Restoring: 'Restoring data',
   },
   cancel: 'Cancel update',
+  deadline: (time: string) => `Hearth rolls back if the app isn’t ready by ${time}.`,
   continues: 'You can close this page. Hearth continues in the background.',
   recovering: 'The new version failed, so Hearth is rolling back to the previous version.',
   offer: {

@@ -21,6 +21,7 @@ export const update: Translation['update'] = {
     Restoring: 'Restaurando los datos',
   },
   cancel: 'Cancelar actualización',
+  deadline: (time) => `Si la app no está lista el ${time}, Hearth revierte el cambio.`,
   continues: 'Hearth continúa aunque cierres esta página.',
   recovering: 'La nueva versión no funcionó, así que Hearth vuelve a la anterior.',
   offer: {

@@ -21,6 +21,7 @@ export const update: Translation['update'] = {
     Restoring: 'Restauration des données',
   },
   cancel: 'Interrompre la mise à jour',
+  deadline: (time) => `Si l’appli n’est pas prête le ${time}, Hearth annule la modification.`,
   continues: 'Hearth continue même si vous fermez cette page.',
   recovering: 'La nouvelle version n’a pas fonctionné, Hearth revient donc à la précédente.',
   offer: {

@@ -74,7 +74,13 @@ mod tests {
     #[test]
     fn source_that_is_no_plain_web_url_has_no_link() {
         let long = format!("https://example.org/{}", "a".repeat(300));
-        let others = ["", "javascript:alert(1)", "file:///notes", "git@github.com:a/b.git", "https://github.com@example.org/a"];
+        let others = [
+            "",
+            "javascript:alert(1)",
+            "file:///notes",
+            "git@github.com:a/b.git",
+            "https://github.com@example.org/a",
+        ];
         for source in others.into_iter().chain([long.as_str()]) {
             assert_eq!(link_for(source), None, "{source}");
         }

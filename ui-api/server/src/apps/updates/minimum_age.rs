@@ -58,11 +58,13 @@ impl Offer<'_> {
         let images = Vec::from_iter(self.found.images.iter().filter_map(find_build));
         if action == Action::Retry {
             // The other tags are pulled again, in case the publisher has withdrawn the build that failed.
-            let has_moved = |it: &&RevisionImage| self.found.images.iter().any(|new| new.service == it.service);
+            let has_moved =
+                |it: &&RevisionImage| self.found.images.iter().any(|new| new.service == it.service);
             let builds = complete(images, self.baseline.images().iter().filter(has_moved));
             return Some(Selection { action, version: None, builds });
         }
-        let offered = self.found.version.as_deref().filter(|_| action == Action::InstallPackage).map(version_order);
+        let offered =
+            self.found.version.as_deref().filter(|_| action == Action::InstallPackage).map(version_order);
         let version = offered.and_then(|offered| {
             let mut versions = old_enough.iter().copied().filter(|it| it.service.is_none());
             versions.rfind(|it| version_order(&it.name) <= offered).cloned()
@@ -74,7 +76,11 @@ impl Offer<'_> {
             // A version that failed is not retried while its replacement waits.
             policy::decide(self.app, self.baseline, &only_builds).ok()?.filter(|it| *it == Action::Pull)?
         };
-        Some(Selection { action, version, builds: complete(only_builds.images, self.baseline.running.iter()) })
+        Some(Selection {
+            action,
+            version,
+            builds: complete(only_builds.images, self.baseline.running.iter()),
+        })
     }
 }
 

@@ -81,12 +81,14 @@ impl Search {
         if !is_from_catalog(app) {
             candidates.clear();
         } else if let Some(catalog) = packages.get().filter(|_| self.tracked_inputs != self.package.inputs) {
-            candidates = minimum_age::track_package(candidates, (app, catalog), (tags, self.tags.as_deref()), age);
+            candidates =
+                minimum_age::track_package(candidates, (app, catalog), (tags, self.tags.as_deref()), age);
             self.tracked_inputs.clone_from(&self.package.inputs);
         }
         for installed in baseline.images() {
             let mut newer = self.images.found.iter();
-            let latest = newer.find(|it| it.service == installed.service && it.reference == installed.reference);
+            let latest =
+                newer.find(|it| it.service == installed.service && it.reference == installed.reference);
             candidates.extend(age.track_builds(known, installed, latest, self.images.error.is_none()));
         }
         candidates
@@ -118,7 +120,12 @@ impl Updater {
     }
 
     /// Decides on the next automatic update, and reports the result of the search.
-    fn publish(&self, search: &mut Search, (app, baseline): (&App, Baseline), sources: (&Packages, &[String])) {
+    fn publish(
+        &self,
+        search: &mut Search,
+        (app, baseline): (&App, Baseline),
+        sources: (&Packages, &[String]),
+    ) {
         let (known, now) = (self.findings.get(app), self.store.clock().now());
         let age_of = |time: Timestamp| self.store.age_of(time);
         let duration = app.spec.updates.clone().unwrap_or_default().minimum_age();
@@ -152,8 +159,9 @@ impl Updater {
             pull_secrets(app).into_iter().map(|secret| Key::of::<Secret>(secret.namespace, secret.name));
         let secrets: Vec<_> = secrets.map(|key| Some(self.store.get(&key)?.resource_version())).collect();
         let inputs = spec_hash(&(&baseline.running, &baseline.held, secrets, last_update(app)));
-        let is_reported =
-            check.error.is_some() || check.candidates.iter().any(|candidate| candidate.service.is_some()) || available.as_ref().is_some_and(|(found, _)| !found.images.is_empty());
+        let is_reported = check.error.is_some()
+            || check.candidates.iter().any(|candidate| candidate.service.is_some())
+            || available.as_ref().is_some_and(|(found, _)| !found.images.is_empty());
         let is_requested = check.requested_at.as_ref() != app.annotations().get(CHECK_REQUESTED_AT);
         let now = self.store.clock().elapsed();
         let is_due = now >= *search.due.get_or_insert(now + FIRST_DELAY);

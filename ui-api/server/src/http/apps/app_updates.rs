@@ -256,7 +256,8 @@ impl<'a> WritableApp<'a> {
 
     async fn find_release_links(&self, change: &VersionChange) -> Vec<String> {
         let catalog = self.access.state().catalog.list(self.access.store()).await;
-        let package = versions::find_entry(&catalog, &self.installed.app).map(|(_, it)| &it.package.file.spec);
+        let package =
+            versions::find_entry(&catalog, &self.installed.app).map(|(_, it)| &it.package.file.spec);
         let backends = machine_backends::find_backends(&self.access, self.stored.node()).ok();
         let search = release_notes::find_links(change, package, backends.as_ref().map(|it| &*it.images));
         match tokio::time::timeout(MEASURE_TIMEOUT, search).await {

@@ -41,3 +41,10 @@ test('names the date of an update that waits for its minimum age', () => {
   const app = { metadata: {}, spec: { updates: { policy: 'Auto' } }, status: { available } } as App;
   expect(describeOffer(app).detail).toContain(dayAndTime(NOW));
 });
+
+test('says when a starting update is rolled back', () => {
+  const update = updateWith({ phase: 'Starting', deadline: NOW.toISOString() });
+  const app = { metadata: {}, spec: {}, status: { update } } as App;
+  expect(updateProgress(app)?.hint).toContain(dayAndTime(NOW));
+  expect(updateProgress(appIn('Starting'))?.hint).toBe(t.update.continues);
+});

@@ -39,13 +39,14 @@ export function updateProgress({ metadata, spec, status }: App) {
   const [done, of] = progress?.unit === 'Bytes' ? [progress.done ?? 0, progress.of ?? 0] : [0, 0];
   const isRecovery = update.phase === 'Restoring' && update.trigger !== 'Rollback';
   const isBackwards = isRecovery || update.trigger === 'Rollback';
+  const deadline = update.deadline && texts.deadline(dayAndTime(new Date(update.deadline)));
   return {
     title: isBackwards ? texts.puttingBack : texts.updating,
     sentence: isBackwards ? texts.isPutBack : texts.isUpdated,
     short: texts.phases[update.phase],
     detail: of > 0 ? t.app.amount(bytes(done), bytes(of)) : undefined,
     canCancel: !isBackwards,
-    hint: isRecovery ? texts.recovering : texts.continues,
+    hint: isRecovery ? texts.recovering : joined(deadline, texts.continues),
     done: DONE[update.phase] + (of > 0 ? (PHASE_SHARE * done) / of : 0),
   };
 }

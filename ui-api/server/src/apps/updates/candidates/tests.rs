@@ -26,7 +26,9 @@ fn digests(candidates: &[UpdateCandidate]) -> Vec<&str> {
 }
 
 fn three_builds() -> Vec<UpdateCandidate> {
-    [(0, "b"), (24, "c"), (48, "d")].into_iter().fold(Vec::new(), |known, (hour, new)| track(hour, &known, "a", new))
+    [(0, "b"), (24, "c"), (48, "d")]
+        .into_iter()
+        .fold(Vec::new(), |known, (hour, new)| track(hour, &known, "a", new))
 }
 
 #[test]
@@ -70,9 +72,12 @@ fn build_from_the_future_waits_only_the_minimum_age() {
 #[test]
 fn catalog_that_keeps_changing_delays_by_at_most_a_week() {
     let replace = |day: i64, known: Vec<UpdateCandidate>| {
-        at(day * 24, |age| age.track_versions(known, Some(age.new_candidate("1", &day.to_string())), |_| false))
+        at(day * 24, |age| {
+            age.track_versions(known, Some(age.new_candidate("1", &day.to_string())), |_| false)
+        })
     };
-    let remaining = |day: i64, known: &[UpdateCandidate]| at(day * 24, |age| age.remaining(&known[0]).as_hours());
+    let remaining =
+        |day: i64, known: &[UpdateCandidate]| at(day * 24, |age| age.remaining(&known[0]).as_hours());
     let mut known = Vec::new();
     for day in 0..=10 {
         known = replace(day, known);
