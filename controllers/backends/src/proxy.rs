@@ -6,6 +6,9 @@
 //!
 //! `#[backend(Proxy)]` marks these as calls to the proxy. `#[read]` and `#[write]` name each call for traces and tests.
 
+use std::collections::BTreeSet;
+use std::time::Duration;
+
 use hearth_backend_macros::backend;
 use serde::{Deserialize, Serialize};
 
@@ -15,6 +18,13 @@ use crate::layer::Observation;
 /// The forward-auth path, to which the proxy appends a Route's UID. A 204 response allows the request; any other
 /// response is sent to the visitor.
 pub const CHECK_PATH: &str = "/hearth/v1/app-access/";
+/// Follows [`CHECK_PATH`] and the id of a route in the path at which a held request waits. A 204 response releases the
+/// request; any other response is sent to the visitor.
+pub const WAIT_SUFFIX: &str = "/wait";
+/// How long a held request waits at most.
+pub const MAX_WAIT: Duration = Duration::from_secs(30);
+/// The `Retry-After` header of a held request that is refused.
+pub const RETRY_AFTER_SECONDS: u32 = 5;
 /// The forward-auth header that holds the path and query of the visitor's request.
 pub const CHECKED_URI: &str = "x-forwarded-uri";
 /// The headers of a 204 that the app receives: user name, display name and role.
@@ -60,6 +70,15 @@ pub trait Proxy: Send + Sync {
     /// Returns which of these ports are in use. A write with a new listener on one of them would fail as a whole.
     #[read(FindTakenPorts)]
     async fn find_taken_ports(&self, ports: &[u16]) -> Result<Vec<u16>, BackendError>;
+
+    /// Makes requests wait at the [`Gate`]s of exactly these routes. This changes neither the configuration nor its etag,
+    /// and outlasts a restart of the proxy or the machine.
+    #[write(SetHolds)]
+    async fn set_holds(&self, route_ids: &BTreeSet<String>) -> Result<(), BackendError>;
+
+    /// Returns the addresses and socket paths of the upstreams that have running requests, including WebSockets.
+    #[read(ListBusyUpstreams)]
+    async fn list_busy_upstreams(&self) -> Result<Vec<String>, BackendError>;
 }
 
 /// The proxy's configuration.
@@ -73,6 +92,8 @@ pub struct ObservedProxy {
     pub listeners: Listeners,
     /// Why the proxy cannot serve HTTPS, and what a user can do about it.
     pub https_problem: Option<String>,
+    /// The ids of the routes whose requests wait; see [`Proxy::set_holds`].
+    pub holds: BTreeSet<String>,
     /// Version of the routes, for [`Proxy::write`].
     pub etag: String,
 }
@@ -111,6 +132,19 @@ pub struct Listeners {
     /// The folder, in the proxy's own file system, with the sockets for calls of apps on joined machines. Each connection
     /// begins with the caller's address in the PROXY protocol.
     pub call_socket_folder: Option<String>,
+    /// Sorted.
+    pub gates: Vec<Gate>,
+}
+
+/// The point before a route's action at which requests wait for Hearth's server during a hold. They are refused if the
+/// server is not responding. Without a hold, the server is not involved.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Gate {
+    pub route_id: String,
+    /// The port of the route's [`PortRoute`], or `None` for the gate at the route's hosts.
+    pub port: Option<u16>,
+    /// The UNIX socket of the server, as a path in the proxy's own file system.
+    pub socket: String,
 }
 
 /// The certificate for all names directly in a domain.

@@ -15,9 +15,11 @@ use hearth_backends::proxy::{
 use hearth_backends::{BackendError, Proxy};
 
 mod access;
+mod holds;
 mod ports;
 
 use access::protected_route_is_closed_without_server;
+use holds::{hold_closes_one_route_without_a_reload, hold_outlasts_the_configuration};
 use ports::{port_answers_visitors_and_allowed_apps, taken_port_is_found_and_fails_write};
 
 /// A reverse proxy without any configuration, and ways to tamper with it.
@@ -90,6 +92,8 @@ macro_rules! proxy_contract_tests {
             port_answers_visitors_and_allowed_apps
             taken_port_is_found_and_fails_write
             protected_route_is_closed_without_server
+            hold_closes_one_route_without_a_reload
+            hold_outlasts_the_configuration
             edited_route_is_reported_as_other
             foreign_route_is_reported_as_other
             edited_route_can_be_kept

@@ -74,6 +74,7 @@ mod data_changes;
 mod step;
 mod plan;
 mod stop;
+mod requests;
 mod stop_events;
 mod restriction;
 mod kept_data;

@@ -10,6 +10,7 @@
 //! - **Reads** the whole configuration of the proxy, once for all routes, and the addresses of the containers
 //!   that Routes lead to. It never uses their names, because apps choose names on their networks themselves.
 //! - **Owns** the whole configuration. All routes are written in one request.
+//! - **Holds** the requests of a Route in mode `Hold` with a flag, which needs no reload (`holds`).
 //! - **Triggered by** changes of Routes, Exposures and the Domain, of the addresses and permissions of apps, and of the
 //!   proxy's own Container, which starts without routes.
 //! - **Never** writes a configuration that is already in place, because reloading may close connections, or
@@ -48,20 +49,23 @@ use crate::support::triggers::listing_entry;
 mod aliases;
 pub(crate) mod app_access;
 mod describe;
+mod holds;
 mod listeners;
 mod plan;
 mod proxy_start;
 pub mod remote;
 mod restriction;
-mod splash;
+pub mod splash;
 mod status;
 
 use describe::describe;
-use plan::{compare, plan};
+use plan::plan;
 use status::report;
 
 /// The id of the dashboard's route.
 const DASHBOARD: &str = "hearth-dashboard";
+/// The id of a Route's entry in the proxy is this prefix and the Route's UID.
+pub const ROUTE_ID_PREFIX: &str = "route-";
 /// The version of the proxy configuration that Hearth generates. Increase it when the same Route is written
 /// differently, so that an upgrade is not mistaken for a manual change (drift).
 const FORMAT: u32 = 5;
@@ -77,6 +81,7 @@ pub struct RouteController {
     dashboard: Option<ProxyRoute>,
     http_port: u16,
     reporter: ProxyReporter,
+    drain_deadlines: holds::DrainDeadlines,
 }
 
 /// The proxy's configuration, and what the routes have to contain.
@@ -88,6 +93,8 @@ pub struct RouteObservation {
     remote: BTreeMap<String, RouteAction>,
     /// The folder of the sockets on which the proxy accepts requests from apps on joined machines, if there are any.
     call_socket_folder: Option<String>,
+    /// The ids of the routes that hold new requests while earlier ones are still running.
+    draining: BTreeSet<String>,
     /// Hearth's own addresses, which a Route to a LAN device must not point to.
     own: OwnAddresses,
     /// The built-in routes, which come first: the OpenID Connect issuer if an app uses it, the route that blocks apps
@@ -108,6 +115,8 @@ pub enum RouteStep {
     Reset { problem: String, routes: Vec<ProxyRoute>, listeners: Listeners },
     /// Replaces the routes if they still have this etag.
     Update { routes: Vec<ProxyRoute>, listeners: Listeners, etag: String, change: Text },
+    /// Makes the requests of exactly these routes wait.
+    SetHolds(BTreeSet<String>),
     /// One of the other steps, when it takes access away. No Route is ready while it fails.
     Restrict(Box<RouteStep>),
 }
@@ -121,7 +130,8 @@ impl RouteController {
         pool: Pool,
         reporter: ProxyReporter,
     ) -> Self {
-        Self { store, proxy, host, pool, dashboard: None, http_port: 80, reporter }
+        let drain_deadlines = holds::DrainDeadlines::default();
+        Self { store, proxy, host, pool, dashboard: None, http_port: 80, reporter, drain_deadlines }
     }
 
     /// For links to the dashboard.
@@ -191,10 +201,13 @@ fn device_action(device: Device, observed: &RouteObservation) -> RouteAction {
 fn proxy_route(desired: &Desired<Route>, observed: &RouteObservation) -> ProxyRoute {
     let spec = &desired.object.spec;
     let hosts = observed.aliases.extend(&spec.hosts);
-    let upstream = spec.upstream.as_ref().filter(|_| spec.mode == RouteMode::Upstream);
+    let upstream = spec.upstream.as_ref().filter(|_| spec.mode != RouteMode::Splash);
     let device =
         spec.device.filter(|_| spec.mode == RouteMode::Upstream).map(|it| device_action(it, observed));
-    let elsewhere = device.or_else(|| observed.remote.get(desired.uid()).cloned());
+    // The container may be deleted and recreated during a hold, which must not reload the proxy.
+    let kept =
+        holds::find_upstream(&observed.proxy, &route_id(desired)).filter(|_| spec.mode == RouteMode::Hold);
+    let elsewhere = kept.cloned().or(device).or_else(|| observed.remote.get(desired.uid()).cloned());
     let action = match (elsewhere, upstream, observed.upstreams.get(desired.uid())) {
         (Some(action), ..) => action,
         (None, Some(upstream), Some(address)) => {
@@ -252,10 +265,10 @@ impl Controller for RouteController {
         let own = own_addresses::load(&self.store, self.pool);
         let refused =
             Vec::from_iter(routes.iter().filter_map(|it| own.find_refusal(it.spec.device?.address)));
-        let fingerprint =
-            format!("{} {:?} {blocked:?} {https:?} {refused:?}", observed.etag, observed.base_problem);
+        let ObservedProxy { etag, base_problem, holds, .. } = &observed;
+        let fingerprint = format!("{etag} {base_problem:?} {holds:?} {blocked:?} {https:?} {refused:?}");
         let uids = observed.routes.iter().filter_map(|route| match route {
-            ObservedRoute::Managed(route) => route.id.strip_prefix("route-").map(str::to_owned),
+            ObservedRoute::Managed(route) => route.id.strip_prefix(ROUTE_ID_PREFIX).map(str::to_owned),
             ObservedRoute::CatchAll | ObservedRoute::Other { .. } => None,
         });
         // A route is never removed as an orphan; the next update removes it.
@@ -295,8 +308,10 @@ impl Controller for RouteController {
         let proxy = self.proxy.read().await.map_err(unavailable)?;
         let ports = desired.iter().filter_map(|route| listeners::port(&route.object)).collect();
         let blocked_ports = self.find_blocked_ports(ports, &proxy).await?;
+        let draining = self.find_draining(&proxy).await;
         let observed = RouteObservation {
             proxy,
+            draining,
             upstreams,
             remote,
             call_socket_folder: remote::find_call_socket_folder(&self.store),
@@ -329,7 +344,7 @@ impl Controller for RouteController {
     }
 
     fn diff(&self, desired: &Desired<Route>, observed: &RouteObservation) -> Comparison {
-        compare(&proxy_route(desired, observed), &observed.proxy)
+        holds::compare_route(desired, observed)
     }
 
     fn plan(&self, desired: &[Desired<Route>], observed: &RouteObservation) -> Plan<RouteStep> {
@@ -352,6 +367,7 @@ impl Controller for RouteController {
                     |error: &StepError| self.reporter.send(&load(&self.store), Some(error.message.as_str()));
                 return self.act(write, desired, cx).await.inspect_err(report);
             }
+            RouteStep::SetHolds(route_ids) => self.proxy.set_holds(route_ids).await,
             RouteStep::Reset { routes, listeners, .. } => self.proxy.reset(routes, listeners).await,
             RouteStep::Update { routes, listeners, etag, .. } => {
                 self.proxy.write(routes, listeners, etag).await
@@ -373,7 +389,7 @@ impl Controller for RouteController {
 }
 
 fn route_id(desired: &Desired<Route>) -> String {
-    format!("route-{}", desired.uid())
+    format!("{ROUTE_ID_PREFIX}{}", desired.uid())
 }
 
 impl Step for RouteStep {
@@ -381,6 +397,7 @@ impl Step for RouteStep {
         match self {
             Self::Restrict(write) => write.description(),
             Self::Reset { .. } => text!(ResetProxy, "Reset proxy configuration"),
+            Self::SetHolds(_) => text!(SetRequestHolds, "Hold or release requests"),
             Self::Update { .. } => text!(UpdateRoutes, "Update proxy routes"),
         }
     }
@@ -392,6 +409,9 @@ impl Step for RouteStep {
                 "ProxyReset",
                 text!(ProxyReset, "Reset proxy configuration ({problem})", problem = Text::detail(problem)),
             ),
+            Self::SetHolds(_) => {
+                ("HoldsUpdated", text!(RequestHoldsSet, "Updated which routes hold requests for maintenance"))
+            }
             Self::Update { change, .. } => {
                 ("RoutesUpdated", text!(RoutesUpdated, "Updated proxy routes ({change})"))
             }

@@ -66,7 +66,7 @@ pub struct RouteSpec {
     /// Whether the route serves the app or a status page.
     #[serde(default)]
     pub mode: RouteMode,
-    /// Status page to show. Required in mode `Splash`.
+    /// Status page to show. Required in the modes `Splash` and `Hold`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub splash: Option<Splash>,
     /// Container to forward requests to. Mode `Upstream` requires either this or `device`.
@@ -85,6 +85,8 @@ pub enum RouteMode {
     Splash,
     /// The route serves the app.
     Upstream,
+    /// Requests wait until the mode changes. After 30 seconds, they get the status page or status 503.
+    Hold,
 }
 
 /// A status page.
@@ -200,6 +202,9 @@ impl Kind for Route {
             }
             RouteMode::Upstream if spec.upstream.is_none() && spec.device.is_none() => {
                 problems.push(Problem::new("spec.upstream", "is required in mode Upstream"));
+            }
+            RouteMode::Hold if spec.upstream.is_none() || spec.splash.is_none() => {
+                problems.push(Problem::new("spec.mode", "Hold requires spec.upstream and spec.splash"));
             }
             _ => {}
         }

@@ -45,6 +45,8 @@ pub const OPEN_PORTS: &str = "hearth.dev/open-ports";
 pub const KEEP_PORTS_OPEN: &str = "hearth.dev/keep-ports-open";
 /// Annotation on an App: until its setup is confirmed, its TCP ports admit only these IP addresses, separated by commas.
 pub const SETUP_DEVICES: &str = "hearth.dev/setup-devices";
+/// Label on a Route: its requests no longer wait for a change of the app's containers, because that change has failed.
+pub const HOLD_ABANDONED: &str = "hearth.dev/hold-abandoned";
 /// Annotation on a Container: its firewall rules besides `spec.homePorts`, as JSON.
 pub const FIREWALL: &str = "hearth.dev/firewall";
 /// Annotation on a Container: the paths in `spec.devices` that it can run without, separated by spaces.

@@ -56,6 +56,7 @@ mod edits;
 mod expectations;
 mod exposure;
 mod friends;
+mod held_requests;
 mod hosted;
 mod faults;
 mod foreign;

@@ -179,13 +179,13 @@ fn replaced_container_is_not_closed_once_it_answers() {
         simulation.machine.set_behaviour(WEB, Behaviour::HealthyAfter { after: Duration::from_secs(10) });
         web["environment"] = json!({ "THEME": "dark" });
         simulation.apply(&notes(&web));
-        assert_eq!(watch_visits(&mut simulation, 30), [200, 502, 200], "seed {seed}");
+        assert_eq!(watch_visits(&mut simulation, 30), [200, 503, 200], "seed {seed}");
 
-        // One that takes longer is announced by a page.
+        // Requests also wait for a container that takes longer to open its port.
         simulation.machine.set_behaviour(WEB, listens_after(15));
         web["environment"] = json!({ "THEME": "light" });
         simulation.apply(&notes(&web));
-        assert_eq!(watch_visits(&mut simulation, 30), [200, 502, 503, 200], "seed {seed}");
+        assert_eq!(watch_visits(&mut simulation, 30), [200, 503, 200], "seed {seed}");
     }
 }
 

@@ -27,6 +27,7 @@ mod routes;
 mod state;
 mod listen;
 mod proxy_socket;
+mod held_requests;
 mod revocations;
 mod middleware;
 mod live;

@@ -19,7 +19,7 @@ use super::snapshot::{Snapshot, differences};
 use super::{ErrorKind, Simulation, SimulationError};
 
 /// Writes of a whole state, whose number depends on how many changes each of them contains.
-const BATCHED: &[&str] = &["write proxy", "reset proxy", "save files"];
+const BATCHED: &[&str] = &["write proxy", "reset proxy", "set holds", "save files"];
 /// Writes that are repeated until the network and the container exist. Repeating them is harmless.
 const RETRIED: &[&str] = &["connect network", "disconnect network"];
 const RETRIES_PER_CRASH: u64 = 6;

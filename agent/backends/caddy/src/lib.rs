@@ -10,6 +10,7 @@
 //! - `relay_link`: both conversions for visitors who come through a relay. Pure.
 //! - `balanced`, `joined_calls`: both conversions for requests to apps on joined machines, and from them. Pure.
 //! - `device`: both conversions for requests to other devices. Pure.
+//! - `gates`: both conversions for requests that wait during maintenance, and the flag files that make them wait.
 //! - `options`: time limits, and headers with `_`. Pure.
 //! - [`proxy`]: the API calls.
 //!
@@ -39,6 +40,7 @@ mod actions;
 mod json;
 pub mod parse;
 mod listeners;
+mod gates;
 mod joined_calls;
 mod relay_link;
 mod home;

@@ -10,7 +10,7 @@ use crate::render::{self, Listen, SERVER};
 
 /// One server answers at all ports of routes, so that the hosts of all routes are named once.
 const PORT_SERVER: &str = "ports";
-const LOCAL_PORT: &str = "{http.request.local.port}";
+pub(crate) const LOCAL_PORT: &str = "{http.request.local.port}";
 /// The request variable that is set if the host belongs to the route of the request's port.
 const IS_OWN_HOST: &str = "is_own_host";
 

@@ -1,5 +1,7 @@
 //! Converts Caddy's JSON to routes.
 
+use std::collections::BTreeSet;
+
 use hearth_backends::proxy::{
     AllowedHosts, Listeners, ObservedProxy, ObservedRoute, ProxyRoute, RouteAction,
 };
@@ -8,9 +10,9 @@ use serde_json::Value;
 use crate::actions::parse_action;
 use crate::json::{list, text, texts};
 use crate::render::{self, Listen, SERVER};
-use crate::{forwarded, home, joined_calls, listeners, options, relay_link, trusted, wildcard};
+use crate::{forwarded, gates, home, joined_calls, listeners, options, relay_link, trusted, wildcard};
 
-/// Converts the configuration, except for its certificates. `etag` is the version that was read.
+/// Converts the configuration, except for its certificates and holds. `etag` is the version that was read.
 pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedProxy {
     let mut rest = config.clone();
     let call_socket_folder = joined_calls::take(&mut rest);
@@ -19,6 +21,7 @@ pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedP
     let forwarding = forwarded::take(&mut rest, &trusted_proxies);
     let (home_only, underscore_headers) = (home::take(&mut rest, listen), options::take(&mut rest));
     let wildcard = wildcard::take(&mut rest, listen);
+    let gates = gates::take(&mut rest, listen);
     let (ports, route_hosts) = listeners::port_routes(&rest).unwrap_or_default();
     let listeners = Listeners {
         https_hosts: Vec::new(),
@@ -30,6 +33,7 @@ pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedP
         forwarding,
         underscore_headers,
         call_socket_folder,
+        gates,
     };
     let routes = rest
         .pointer_mut(&format!("/apps/http/servers/{SERVER}"))
@@ -46,7 +50,7 @@ pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedP
         Some(Value::Array(routes)) => routes.iter().map(route_from).collect(),
         _ => Vec::new(),
     };
-    ObservedProxy { base_problem, routes, listeners, https_problem: None, etag }
+    ObservedProxy { base_problem, routes, listeners, https_problem: None, holds: BTreeSet::new(), etag }
 }
 
 /// Converts one route. It is managed by Hearth only if [`render`] would write exactly the same, so that no additional

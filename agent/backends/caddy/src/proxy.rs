@@ -1,7 +1,8 @@
 //! Calls of Caddy's admin API.
 
+use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,7 +16,7 @@ use serde_json::Value;
 use tokio::net::TcpSocket;
 
 use crate::render::{self, Listen};
-use crate::{forwarded, home, joined_calls, listeners, options, parse, relay_link, trusted, wildcard};
+use crate::{forwarded, gates, home, joined_calls, listeners, options, parse, relay_link, trusted, wildcard};
 
 /// For any request. A reload of 1000 routes took 0.3 s on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(15);
@@ -38,6 +39,8 @@ pub trait Certificates: Send + Sync {
 #[derive(Clone)]
 pub struct Caddy {
     client: Client,
+    /// The folder of the admin socket, which also has the flags of holds.
+    folder: PathBuf,
     listen: Listen,
     certificates: Arc<dyn Certificates>,
     host: Option<Arc<dyn Host>>,
@@ -65,7 +68,8 @@ impl Caddy {
             .map_err(|error| {
                 BackendError::Failed(format!("cannot create a client for the proxy: {}", error_chain(&error)))
             })?;
-        Ok(Self { client, listen, certificates, host: None })
+        let folder = socket.as_ref().parent().map(Path::to_owned).unwrap_or_default();
+        Ok(Self { client, folder, listen, certificates, host: None })
     }
 
     /// For a process in a container, which cannot try the ports of the host itself.
@@ -86,6 +90,7 @@ impl Caddy {
     async fn config(&self, routes: &[ProxyRoute], listeners: &Listeners) -> Result<Value, BackendError> {
         render::check(routes)?;
         listeners::check(listeners)?;
+        gates::check(&listeners.gates)?;
         let (issuer, hosts) = (self.certificates.clone(), listeners.https_hosts.clone());
         // Certificates are read from files.
         let certificates = tokio::task::spawn_blocking(move || {
@@ -99,6 +104,7 @@ impl Caddy {
         certificates.extend(listeners.wildcard.as_ref().map(wildcard::certificate));
         let mut config = render::config(&self.listen, routes);
         listeners::add(&mut config, &self.listen, &certificates, listeners);
+        gates::add(&mut config, &listeners.gates, &self.listen);
         listeners.wildcard.iter().for_each(|it| wildcard::add_redirect(&mut config, it, &self.listen));
         listeners.home_only.iter().for_each(|home| home::add(&mut config, home, &self.listen));
         if let Some(forwarding) = &listeners.forwarding {
@@ -211,6 +217,9 @@ impl Proxy for Caddy {
             ))
         })?;
         let mut observed = parse::observed_from(&config, &self.listen, etag);
+        observed.holds = gates::read_flags(&self.folder).await.map_err(|error| {
+            BackendError::Unavailable(format!("cannot read {}: {error}", self.folder.display()))
+        })?;
         match self.certificates.series() {
             Ok(series) => {
                 observed.listeners.https_hosts = listeners::https_hosts(&config, &series);
@@ -251,6 +260,24 @@ impl Proxy for Caddy {
         let in_use = self.ports_in_use(ports).await?;
         let reserved = [self.listen.http_port, self.listen.https_port];
         Ok(ports.iter().copied().filter(|port| reserved.contains(port) || in_use.contains(port)).collect())
+    }
+
+    async fn set_holds(&self, route_ids: &BTreeSet<String>) -> Result<(), BackendError> {
+        if let Some(id) = route_ids.iter().find(|id| !render::is_plain(id)) {
+            return Err(BackendError::Rejected(format!("{id:?} is not the id of a route")));
+        }
+        gates::write_flags(&self.folder, route_ids).await.map_err(|error| {
+            BackendError::Failed(format!("cannot write the hold flags in {}: {error}", self.folder.display()))
+        })
+    }
+
+    async fn list_busy_upstreams(&self) -> Result<Vec<String>, BackendError> {
+        let response = self.send(Method::GET, "/reverse_proxy/upstreams", None, None).await?;
+        let unavailable = |error: reqwest::Error| {
+            BackendError::Unavailable(format!("cannot count the proxy's requests: {}", error_chain(&error)))
+        };
+        let response = response.error_for_status().map_err(unavailable)?;
+        Ok(gates::busy_upstreams(&response.json::<Value>().await.map_err(unavailable)?))
     }
 }
 

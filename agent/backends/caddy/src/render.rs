@@ -189,7 +189,7 @@ pub fn check(routes: &[ProxyRoute]) -> Result<(), BackendError> {
     if problems.is_empty() { Ok(()) } else { Err(BackendError::Rejected(problems.join("; "))) }
 }
 
-fn is_plain(name: &str) -> bool {
+pub(crate) fn is_plain(name: &str) -> bool {
     !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c))
 }
 
@@ -197,7 +197,7 @@ fn is_check(AccessCheck { socket, route_uid, exempt }: &AccessCheck) -> bool {
     is_socket(socket) && is_plain(route_uid) && exempt.iter().all(|range| range.parse::<Subnet>().is_ok())
 }
 
-fn is_socket(path: &str) -> bool {
+pub(crate) fn is_socket(path: &str) -> bool {
     path.strip_prefix('/').is_some_and(|rest| rest.split('/').all(is_plain))
 }
 

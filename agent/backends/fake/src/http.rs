@@ -2,7 +2,7 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
-use hearth_backends::proxy::{ObservedRoute, ProxyRoute, RouteAction};
+use hearth_backends::proxy::{Gate, ObservedRoute, ProxyRoute, RouteAction};
 use hearth_kinds::home_network::parse_network;
 use hearth_kinds::network::Subnet;
 use hearth_meta::labels;
@@ -51,6 +51,7 @@ impl Machine {
             match state.proxy.ports.iter().find(|stored| stored.port == port && state.proxy_runs()) {
                 None => page(0, ""),
                 Some(stored) if is_from(&stored.refused) && !is_from(&stored.allowed) => page(403, ""),
+                Some(_) if is_held(state, |gate| gate.port == Some(port)) => page(503, ""),
                 Some(stored) => response_of(state, Some(stored.route.to_route()), client),
             }
         })
@@ -66,6 +67,16 @@ impl Machine {
         })
     }
 
+    /// Whether the requests at the hosts of this route wait.
+    pub fn holds_requests(&self, route_id: &str) -> bool {
+        self.read_state(|state| is_held(state, |gate| gate.port.is_none() && gate.route_id == route_id))
+    }
+
+    /// Gives exactly these upstreams, such as `10.89.1.2:80`, running requests.
+    pub fn set_busy_upstreams(&self, upstreams: Vec<String>) {
+        self.update(|state| state.proxy.busy_upstreams = upstreams);
+    }
+
     /// The first route that matches a host, which may be the catch-all; `None` if there is none or the proxy does not run.
     pub fn route_for(&self, host: &str) -> Option<ObservedRoute> {
         self.read_state(|state| state.proxy_runs().then(|| find_route(state, host, LOOPBACK))?)
@@ -74,6 +85,11 @@ impl Machine {
 
 fn page(status: u16, body: &str) -> HttpResponse {
     HttpResponse { status, body: body.to_owned(), container: None }
+}
+
+/// The fake machine has no server at which a request could wait, so a held request gets status 503.
+fn is_held(state: &State, is_passed: impl Fn(&Gate) -> bool) -> bool {
+    state.proxy.gates.iter().any(|gate| is_passed(gate) && state.proxy.holds.contains(&gate.route_id))
 }
 
 fn respond(state: &State, host: &str, client: Ipv4Addr) -> HttpResponse {
@@ -96,6 +112,11 @@ fn response_of(state: &State, route: Option<ObservedRoute>, client: Ipv4Addr) ->
         return page(403, "");
     }
     match route {
+        Some(ObservedRoute::Managed(route))
+            if is_held(state, |gate| gate.port.is_none() && gate.route_id == route.id) =>
+        {
+            page(503, "")
+        }
         Some(ObservedRoute::Managed(route)) => match route.action {
             RouteAction::StaticPage { status, html } => page(status, &html),
             RouteAction::ReverseProxy { address } => forward(state, &address),

@@ -5,8 +5,8 @@ use std::net::SocketAddrV4;
 
 use async_trait::async_trait;
 use hearth_backends::proxy::{
-    AccessCheck, AllowedHosts, Forwarding, HomeOnly, Listeners, ObservedProxy, ObservedRoute, PortRoute,
-    Proxy, ProxyRoute, RouteAction,
+    AccessCheck, AllowedHosts, Forwarding, Gate, HomeOnly, Listeners, ObservedProxy, ObservedRoute,
+    PortRoute, Proxy, ProxyRoute, RouteAction,
 };
 use hearth_backends::{BackendError, Op};
 use hearth_kinds::permissions::Protocol;
@@ -45,6 +45,14 @@ pub(crate) struct ProxyState {
     forwarding: Option<Forwarding>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     call_socket_folder: Option<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) gates: Vec<Gate>,
+    /// The ids of the routes whose requests wait. They are not part of the configuration, and outlast a restart.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) holds: BTreeSet<String>,
+    /// The upstreams that a test has given running requests.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) busy_upstreams: Vec<String>,
     /// Incremented by each actual change.
     pub(crate) version: u64,
     /// HTTP servers other than containers: address and response body.
@@ -226,7 +234,9 @@ impl ProxyState {
                 trusted_proxies: self.trusted_proxies.clone(),
                 forwarding: self.forwarding.clone(),
                 call_socket_folder: self.call_socket_folder.clone(),
+                gates: self.gates.clone(),
             },
+            holds: self.holds.clone(),
             https_problem: None,
             etag: self.etag(),
         }
@@ -261,6 +271,7 @@ impl ProxyState {
         self.trusted_proxies.clone_from(&listeners.trusted_proxies);
         self.forwarding.clone_from(&listeners.forwarding);
         self.call_socket_folder.clone_from(&listeners.call_socket_folder);
+        self.gates.clone_from(&listeners.gates);
         self.ports = listeners.ports.iter().cloned().map(StoredPort::new).collect();
         self.route_hosts.clone_from(&listeners.route_hosts);
     }
@@ -277,6 +288,7 @@ impl ProxyState {
         self.trusted_proxies.clear();
         self.forwarding = None;
         self.call_socket_folder = None;
+        self.gates.clear();
     }
 }
 
@@ -326,6 +338,25 @@ impl Proxy for Machine {
         let taken = self.read_state(taken_ports);
         Ok(ports.iter().copied().filter(|port| taken.contains(port)).collect())
     }
+
+    async fn set_holds(&self, route_ids: &BTreeSet<String>) -> Result<(), BackendError> {
+        if let Some(id) = route_ids.iter().find(|id| !is_valid_name(id)) {
+            return Err(BackendError::Rejected(format!("{id:?} is not the id of a route")));
+        }
+        self.call(Op::SetHolds, "routes", |state| {
+            state.proxy.holds.clone_from(route_ids);
+            Ok(())
+        })
+        .await
+    }
+
+    async fn list_busy_upstreams(&self) -> Result<Vec<String>, BackendError> {
+        self.call(Op::ListBusyUpstreams, "", |state| {
+            check_proxy_runs(state)?;
+            Ok(state.proxy.busy_upstreams.clone())
+        })
+        .await
+    }
 }
 
 fn taken_ports(state: &State) -> BTreeSet<u16> {
@@ -349,10 +380,12 @@ fn check_proxy_runs(state: &State) -> Result<(), BackendError> {
     }
 }
 
+fn is_valid_name(name: &str) -> bool {
+    !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c))
+}
+
 /// Rejects what the real backend and Caddy reject.
 fn check(routes: &[ProxyRoute]) -> Result<(), BackendError> {
-    let is_valid_name =
-        |name: &str| !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c));
     let is_address = |address: &str| {
         address
             .rsplit_once(':')

@@ -1,5 +1,5 @@
 //! Builds an app's Routes, which are its entries in the reverse proxy. A Route either forwards requests to a container
-//! port (mode `Upstream`) or, while the app is unreachable, serves a splash page such as "starting" or "stopped".
+//! port (mode `Upstream`), makes them wait during maintenance (`Hold`), or serves a splash page such as "stopped".
 //!
 //! The main service is the compose service with the app's web UI. A `Rendering` holds the app's spec and parsed compose
 //! file, and `Children` holds the objects that are currently stored for the app.
@@ -14,6 +14,7 @@ use hearth_meta::{Reason, Summary};
 use super::children::Children;
 use super::pages::{self, Page, page_of};
 use super::render::Rendering;
+use super::requests::is_coming_back;
 use super::step::{AppStep, delete};
 use crate::support::typed::ResourceExt;
 
@@ -47,22 +48,30 @@ impl MainPort {
 }
 
 /// Renders the Route of a web page. The Route forwards to the service once that is ready; until then the proxy serves a
-/// splash page with the app's state.
+/// splash page with the app's state. A hold lasts for as long as the service is coming back.
 pub(super) fn declared_route(rendering: &Rendering<'_>, children: &Children, page: &Page<'_>) -> Object {
     let container = children.container(&page.container);
     let status = container.and_then(|container| container.status.as_ref());
     let is_running = status.is_some_and(|status| status.state.as_deref() == Some("running"));
-    let is_forwarding =
-        children.route(&page.object_name).is_some_and(|route| route.spec.mode == RouteMode::Upstream);
-    // A splash page that is requested now might take effect after the new container is up, and block it again.
+    let forwarding = children.route(&page.object_name).filter(|route| route.spec.mode != RouteMode::Splash);
     let is_being_replaced = status.is_some_and(|status| {
         (status.common.summary, status.common.reason) == (Some(Summary::Progressing), Some(Reason::Applying))
     });
+    let has_ready_replica = status.is_some_and(|status| status.replicas.iter().any(|replica| replica.ready));
+    // The Container controller also replaces containers on its own, for example after a Secret has changed.
+    let held = forwarding.filter(|route| route.spec.mode == RouteMode::Hold || is_being_replaced);
+    if let Some(route) = held.filter(|route| is_coming_back(route, children))
+        && rendering.app().spec.state == Power::Running
+        && !has_ready_replica
+        && !container.is_some_and(has_crashed)
+    {
+        return page.route(rendering, RouteMode::Hold, route.spec.splash.unwrap_or(Splash::Starting));
+    }
     let is_port_closed =
         status.and_then(|status| status.port).is_some_and(|port| port.state == PortState::Closed);
     let is_reachable = match (rendering.app().spec.state, container.and_then(ResourceExt::summary)) {
         (Power::Stopped, _) => false,
-        _ if status.is_some_and(|status| status.replicas.iter().any(|replica| replica.ready)) => true,
+        _ if has_ready_replica => true,
         (Power::Running, Some(Summary::Ready)) => true,
         // A crash-looping container counts as reachable only once it has stopped crashing. Otherwise the URL would
         // alternate between the app and the splash page at each crash.
@@ -73,7 +82,7 @@ pub(super) fn declared_route(rendering: &Rendering<'_>, children: &Children, pag
         }
         // A running app that the proxy already forwards to stays reachable while its container waits for something.
         (Power::Running, summary) => {
-            is_forwarding
+            forwarding.is_some()
                 && (is_running || is_being_replaced)
                 && !is_port_closed
                 && summary != Some(Summary::Failed)
@@ -135,6 +144,11 @@ pub(super) fn routes_without_images(rendering: &Rendering<'_>, children: &Childr
     let splash = waiting_page(rendering, children);
     let waiting = pages::list(rendering).into_iter().filter(is_waiting);
     waiting.map(|page| page.route(rendering, RouteMode::Splash, splash)).collect()
+}
+
+/// Whether the container has failed with its current spec.
+fn has_crashed(container: &Container) -> bool {
+    container.summary() == Some(Summary::Failed) || is_crashing(container)
 }
 
 fn is_crashing(container: &Container) -> bool {

@@ -19,9 +19,9 @@ use hearth_meta::{Reason, text};
 use super::databases::{self, Unsaved};
 use super::observe::AppObservation;
 use super::step::{AppStep, delete};
-use super::stop::{show_page, stop_container};
+use super::stop::stop_container;
 use super::teardown::has_dependents;
-use super::{restart, update};
+use super::{requests, restart, update};
 use crate::hold::{Holder, Need, Request};
 use crate::support::runs::{current_item, run_of};
 use crate::support::typed::ResourceExt;
@@ -85,12 +85,11 @@ pub(super) fn active(observed: &AppObservation) -> Option<&Holder> {
     (is_restore(holder) || !has_running_job()).then_some(holder)
 }
 
-/// Switches the app's Routes to a splash page, stops each service before its dependencies, and dumps the databases.
+/// Holds the app's requests, stops each service before its dependencies, and dumps the databases.
 pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<Plan<AppStep>> {
     let (holder, children) = (active(observed)?, &observed.children);
-    let page = show_page(children, Splash::Starting);
-    if desired.object.spec.state == Power::Running && !page.is_empty() {
-        return Some(Plan::steps(page));
+    if let Some(closing) = requests::close(desired, children, Splash::Starting) {
+        return Some(closing);
     }
     let remaining =
         Vec::from_iter(children.containers.iter().filter(|it| !is_quiesced_for(it, holder)).cloned());

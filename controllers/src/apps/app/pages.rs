@@ -83,14 +83,15 @@ impl Page<'_> {
             None => (&app.spec.host_names, app.spec.web_port, name.to_owned()),
             Some(page) => (&page.host_names, page.web_port.map(i32::from), format!("{name} ({})", page.name)),
         };
-        let upstream = self.port.filter(|_| mode == RouteMode::Upstream);
+        let upstream = self.port.filter(|_| mode != RouteMode::Splash);
         let upstream = upstream.map(|port| Upstream { container: self.container.clone(), port });
+        let mode = if upstream.is_some() { mode } else { RouteMode::Splash };
         let spec = RouteSpec {
             hosts: [&self.host].into_iter().chain(host_names).cloned().collect(),
             port: Some(web_port.unwrap_or(ANY_PORT)),
             title: Some(title),
-            mode: if upstream.is_some() { RouteMode::Upstream } else { RouteMode::Splash },
-            splash: upstream.is_none().then_some(splash),
+            mode,
+            splash: (mode != RouteMode::Upstream).then_some(splash),
             upstream,
             device: None,
             access: access(app, self.additional.is_some()),

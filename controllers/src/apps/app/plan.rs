@@ -9,7 +9,7 @@
 
 use hearth_engine::Object;
 use hearth_engine::controller::{Comparison, Desired, Plan, Step, Wait, join_problems, spec_hash};
-use hearth_kinds::route::{RouteMode, Splash};
+use hearth_kinds::route::Splash;
 use hearth_kinds::{App, Container, DataPolicy, Image, Power};
 use hearth_meta::{FieldDiff, Reason, text};
 
@@ -26,8 +26,8 @@ use super::step::{AppStep, delete};
 use super::stop::stop;
 use super::update::images::needed_images;
 use super::{
-    data_folders, databases, freeze, hold, hooks, kept_data, local_name, repair, restart, storage, teardown,
-    update,
+    data_folders, databases, freeze, hold, hooks, kept_data, local_name, repair, requests, restart, storage,
+    teardown, update,
 };
 use crate::apps::image::History;
 use crate::support::typed::ResourceExt;
@@ -121,8 +121,8 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Plan<Ap
         return storage::plan_deletion(desired, observed)
             .unwrap_or_else(|| teardown::plan(desired, observed));
     }
-    let mut plan =
-        kept_data::plan(desired, &observed.kept_data).unwrap_or_else(|| plan_app(desired, observed));
+    let plan = kept_data::plan(desired, &observed.kept_data).unwrap_or_else(|| plan_app(desired, observed));
+    let mut plan = requests::release_stalled(desired, observed, plan);
     plan.steps = merge_applies(plan.steps);
     plan
 }
@@ -224,6 +224,9 @@ fn plan_children(rendering: &Rendering<'_>, observed: &AppObservation) -> Plan<A
         return wait_for_children(rendering, children);
     }
     if let Some(plan) = databases::plan(rendering, children, &containers) {
+        return plan;
+    }
+    if let Some(plan) = requests::close_for_change(rendering.app(), &containers, observed) {
         return plan;
     }
     let repairs = repair::declared_jobs(rendering, observed, &pins);
@@ -404,10 +407,11 @@ fn update_route(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<App
     let children = &observed.children;
     let is_running = rendering.app().spec.state == Power::Running;
     let route = |page: &Page<'_>| {
+        let closed = requests::closed_mode(children.route(&page.object_name));
         if observed.updates.journal.keeps_app_closed() && is_running {
-            page.route(rendering, RouteMode::Splash, Splash::Updating)
+            page.route(rendering, closed, Splash::Updating)
         } else if (observed.moving.is_on_trial() || observed.repair.holds_app()) && is_running {
-            page.route(rendering, RouteMode::Splash, Splash::Starting)
+            page.route(rendering, closed, Splash::Starting)
         } else {
             declared_route(rendering, children, page)
         }

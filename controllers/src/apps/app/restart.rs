@@ -14,9 +14,9 @@ use hearth_meta::{Reason, text};
 
 use super::observe::AppObservation;
 use super::step::AppStep;
-use super::stop::{show_page, stop_container};
+use super::stop::stop_container;
 use super::teardown::has_dependents;
-use super::{hold, hooks};
+use super::{hold, hooks, requests};
 use crate::hold::Holder;
 use crate::support::typed::ResourceExt;
 
@@ -45,14 +45,16 @@ pub(super) fn active<'a>(desired: &'a Desired<App>, observed: &AppObservation) -
     })
 }
 
-/// Switches the app's Routes to a splash page, and stops each service before its dependencies.
+/// Holds the app's requests, and stops each service before its dependencies.
 pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<Plan<AppStep>> {
     active(desired, observed)?;
     let children = &observed.children;
+    if let Some(closing) = requests::close(desired, children, Splash::Starting) {
+        return Some(closing);
+    }
     let remaining = Vec::from_iter(children.containers.iter().filter(|it| !hold::has_stopped(it)).cloned());
     let next = remaining.iter().filter(|it| !has_dependents(it.name(), &remaining));
-    let mut steps = show_page(children, Splash::Starting);
-    steps.extend(next.filter_map(|container| stop_container(container)));
+    let steps = Vec::from_iter(next.filter_map(|container| stop_container(container)));
     // Keep waiting after all services have stopped: nothing may start them before the acknowledgment is stored.
     let awaited = remaining.iter().map(|container| container.reference()).collect();
     let wait =

@@ -7,11 +7,12 @@ use std::time::Duration;
 
 use hearth_engine::controller::Desired;
 use hearth_kinds::route::{RouteMode, Splash};
-use hearth_kinds::{App, Container, ContainerSpec, Power, Route, RouteSpec};
+use hearth_kinds::{App, Container, ContainerSpec, Power};
 use hearth_meta::{Text, Timestamp, labels, text};
 
 use super::children::Children;
 use super::databases::is_save;
+use super::requests::switch;
 use super::step::{AppStep, apply_one};
 use crate::apps::database::migration::is_migration;
 use crate::support::typed::ResourceExt;
@@ -34,12 +35,7 @@ pub(super) fn stop(desired: &Desired<App>, children: &Children) -> Vec<AppStep> 
 
 /// Switches the app's Routes to a splash page.
 pub(super) fn show_page(children: &Children, page: Splash) -> Vec<AppStep> {
-    let show = |route: &Route| {
-        let spec =
-            RouteSpec { mode: RouteMode::Splash, splash: Some(page), upstream: None, ..route.spec.clone() };
-        (spec != route.spec && !route.is_terminating()).then(|| apply_one(&Route { spec, ..route.clone() }))
-    };
-    children.routes.iter().filter_map(|route| show(route)).collect()
+    children.routes.iter().filter_map(|route| switch(route, RouteMode::Splash, Some(page))).collect()
 }
 
 pub(super) fn stop_container(container: &Container) -> Option<AppStep> {

@@ -136,7 +136,9 @@ pub(super) fn plan_urgent(desired: &Desired<App>, observed: &AppObservation) -> 
     let when_stopped = |cause, plan| Some(stop(observed, cause).unwrap_or(plan));
     match closed_for {
         Some(_) if *closed_for == storage.destination(desired) && !storage.unusable.contains(place) => {
-            when_stopped(StopCause::DiskMove, step(MoveWork::Switch { to, shares: Vec::new() }))
+            super::requests::close(desired, &observed.children, Splash::Starting).or_else(|| {
+                when_stopped(StopCause::DiskMove, step(MoveWork::Switch { to, shares: Vec::new() }))
+            })
         }
         Some(_) => Some(step(MoveWork::Reopen)),
         // The data is then reported as missing, and can be restored. It stays on the Disk, should that return.
@@ -207,7 +209,10 @@ fn stop(observed: &AppObservation, cause: StopCause) -> Option<Plan<AppStep>> {
             text!(ServicesStopAwaited, "Waiting for the app's services to stop"),
         ))),
         (false, false) => {
-            let steps = [show_page(&observed.children, Splash::Starting), steps].concat();
+            // During a move, requests wait instead.
+            let is_move = cause == StopCause::DiskMove;
+            let page = if is_move { Vec::new() } else { show_page(&observed.children, Splash::Starting) };
+            let steps = [page, steps].concat();
             let children = steps.iter().flat_map(Step::writes).cloned().collect();
             Some(Plan::steps(vec![AppStep::Stop(children, cause)]))
         }

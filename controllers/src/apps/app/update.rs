@@ -103,7 +103,7 @@ pub(super) fn need(desired: &Desired<App>, observed: &AppObservation) -> Option<
     })
 }
 
-/// Whether clients can connect although the app's address shows the maintenance page.
+/// Whether clients can connect although the reverse proxy holds the app's requests.
 fn is_reachable(observed: &AppObservation) -> bool {
     let mut specs = observed.children.containers.iter().map(|container| &container.spec);
     specs.any(|it| it.power == Power::Running && has_open_ports(it))

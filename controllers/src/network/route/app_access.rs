@@ -29,7 +29,7 @@ const ID: &str = "hearth-app-access";
 const ISSUER_ID: &str = "hearth-issuer";
 
 /// Without a dashboard nobody can sign in, so the proxy checks requests against a socket that never responds.
-const NO_SERVER: &str = "/dev/null";
+pub(super) const NO_SERVER: &str = "/dev/null";
 
 /// Wraps a Route's proxy action in a sign-in check (forward auth), if the Route needs one. Apps with a grant are
 /// exempt.

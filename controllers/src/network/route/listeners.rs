@@ -19,7 +19,8 @@ use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{Route, RouteStatus};
 use hearth_meta::{Text, text};
 
-use super::{RouteController, RouteObservation, app_access, compare, proxy_route};
+use super::plan::compare;
+use super::{RouteController, RouteObservation, app_access, holds, proxy_route};
 use crate::support::errors::unavailable;
 
 /// The dedicated ports at which other devices cannot reach the proxy.
@@ -76,7 +77,9 @@ pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> L
     // Hearth's local CA is valid only for `.local` names.
     let has_https = |host: &&String| host.ends_with(".local") && observed.proxy.https_problem.is_none();
     let home_only = home_only(desired, observed);
+    let gates = holds::plan_gates(desired, &ports, observed);
     Listeners {
+        gates,
         https_hosts: hosts.into_iter().filter(has_https).cloned().collect(),
         wildcard: observed.aliases.wildcard.clone().filter(|_| observed.proxy.https_problem.is_none()),
         ports,
@@ -110,7 +113,7 @@ fn home_only(desired: &[Desired<Route>], observed: &RouteObservation) -> Option<
     Some(HomeOnly { networks, public_hosts, socket, is_hosted: false, issuer: issuer_callers(observed) })
 }
 
-fn find_server_socket(observed: &RouteObservation) -> Option<String> {
+pub(super) fn find_server_socket(observed: &RouteObservation) -> Option<String> {
     observed.system_routes.iter().find_map(|route| match &route.action {
         RouteAction::Dashboard { socket } => Some(socket.clone()),
         _ => None,

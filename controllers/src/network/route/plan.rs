@@ -9,11 +9,17 @@ use hearth_kinds::Route;
 use hearth_meta::FieldDiff;
 
 use super::describe::{describe, describe_change};
-use super::{RouteObservation, RouteStep, listeners, proxy_route, route_id};
+use super::{RouteObservation, RouteStep, holds, listeners, proxy_route, route_id};
 
 pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> Plan<RouteStep> {
+    // Flags come first, so that no new route leads to an app that is closed.
+    let flags = holds::plan_flags(desired, observed);
+    if flags != observed.proxy.holds {
+        return Plan::steps(vec![RouteStep::SetHolds(flags)]);
+    }
     let routes = desired.iter().filter_map(|desired| planned_route(desired, observed)).collect();
-    write(routes, listeners::plan(desired, observed), observed)
+    let recheck_after = (!observed.draining.is_empty()).then_some(holds::DRAIN_INTERVAL);
+    Plan { recheck_after, ..write(routes, listeners::plan(desired, observed), observed) }
 }
 
 /// Plans the write that gives the proxy Hearth's built-in routes, these routes and these listeners. The plan is empty

@@ -37,7 +37,7 @@ impl RemoteUpstream {
 /// Lists the containers of a Route that the proxy reaches through a socket. That includes replicas on the main machine,
 /// because a stopped replica's IP address may be reassigned to another app.
 pub fn list_upstreams(store: &Store, namespace: &str, spec: &RouteSpec) -> Vec<RemoteUpstream> {
-    let Some(upstream) = spec.upstream.as_ref().filter(|_| spec.mode == RouteMode::Upstream) else {
+    let Some(upstream) = spec.upstream.as_ref().filter(|_| spec.mode != RouteMode::Splash) else {
         return Vec::new();
     };
     let upstream_on = |node: &str, replica: Option<String>| RemoteUpstream {

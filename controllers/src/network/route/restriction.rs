@@ -101,6 +101,7 @@ fn narrows(current: &Listeners, new: &Listeners) -> bool {
     let Listeners {
         https_hosts: _,
         route_hosts: _,
+        gates: _,
         wildcard,
         ports,
         home_only,

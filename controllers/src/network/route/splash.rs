@@ -18,11 +18,16 @@ pub(super) fn logs_link(route: &Route, http_port: u16) -> Option<String> {
 
 /// Returns the proxy action that serves the page for this app state. Only the failure page links to the logs.
 pub(super) fn page(title: &str, splash: Option<Splash>, logs: Option<&str>) -> RouteAction {
-    let (notice, link) = match splash.unwrap_or(Splash::Starting) {
-        Splash::Starting => (Notice::Starting, None),
-        Splash::Updating => (Notice::Updating, None),
-        Splash::Stopped => (Notice::Stopped, None),
-        Splash::Failed => (Notice::Failed, logs),
-    };
-    RouteAction::StaticPage { status: 503, html: notice.page(title, link) }
+    let link = logs.filter(|_| splash == Some(Splash::Failed));
+    RouteAction::StaticPage { status: 503, html: notice(splash).page(title, link) }
+}
+
+/// Returns the notice for this app state.
+pub fn notice(splash: Option<Splash>) -> Notice {
+    match splash.unwrap_or(Splash::Starting) {
+        Splash::Starting => Notice::Starting,
+        Splash::Updating => Notice::Updating,
+        Splash::Stopped => Notice::Stopped,
+        Splash::Failed => Notice::Failed,
+    }
 }

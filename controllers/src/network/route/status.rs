@@ -2,12 +2,11 @@
 //! (`applied`), and since when. All Routes are written to the proxy together, so `outcome` is the result of that shared
 //! update and not of this Route alone.
 
-use hearth_engine::controller::{Comparison, Desired, Outcome, StatusReport, Unavailable};
+use hearth_engine::controller::{Comparison, Desired, Outcome, StatusReport, Unavailable, Wait};
 use hearth_kinds::{Route, RouteStatus, SYSTEM};
-use hearth_meta::{ObjectRef, Reason, Time};
+use hearth_meta::{ObjectRef, Reason, Time, text};
 
-use super::plan::compare;
-use super::{PROXY, RouteObservation, RouteStep, listeners, proxy_route};
+use super::{PROXY, RouteObservation, RouteStep, holds, listeners, route_id};
 use crate::support::ready::ready_condition;
 
 pub(super) fn report(
@@ -18,7 +17,7 @@ pub(super) fn report(
     let before = desired.object.status.clone().unwrap_or_default();
     let is_applied = match observed {
         Ok(observed) => {
-            let comparison = compare(&proxy_route(desired, observed), &observed.proxy);
+            let comparison = holds::compare_route(desired, observed);
             // The proxy's general configuration is intact, and the route has no differences (an empty list).
             observed.proxy.base_problem.is_none() && comparison == Comparison::Owned(Vec::new())
         }
@@ -30,14 +29,22 @@ pub(super) fn report(
     let has_failed_to_revoke = matches!(outcome, Outcome::Failed { step: RouteStep::Restrict(_), .. });
     let is_in_sync =
         is_applied && observed.is_ok() && !desired.deleting && !is_paused && !has_failed_to_revoke;
-    let outcome = if is_in_sync { &Outcome::InSync } else { outcome };
+    let is_draining =
+        is_in_sync && observed.is_ok_and(|observed| observed.draining.contains(&route_id(desired)));
+    let settled = if is_draining {
+        let message = text!(RunningRequestsAwaited, "Waiting for running requests to finish");
+        Outcome::Waiting(Wait::new(Reason::Applying, message))
+    } else {
+        Outcome::InSync
+    };
+    let outcome = if is_in_sync { &settled } else { outcome };
     let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
     if observed.is_err() {
         // The proxy Container's status says why the proxy is not responding.
         common.blocked_by = vec![ObjectRef::namespaced("Container", SYSTEM, PROXY)];
     }
     let since = before.served_since.clone().filter(|_| before.applied).or(Some(Time(desired.now)));
-    let is_ready = observed.map(|_| is_applied && !desired.deleting && !has_failed_to_revoke);
+    let is_ready = observed.map(|_| is_applied && !desired.deleting && !has_failed_to_revoke && !is_draining);
     let conditions = vec![ready_condition(is_ready, &common)];
     let mut status =
         RouteStatus { common, applied: is_applied, served_since: since.filter(|_| is_applied), ..before };

@@ -35,6 +35,7 @@ fn observe(routes: Vec<ObservedRoute>) -> RouteObservation {
         upstreams: BTreeMap::new(),
         remote: BTreeMap::new(),
         call_socket_folder: None,
+        draining: Default::default(),
         own: OwnAddresses::new(None, [], []),
         home: hearth_kinds::HomeNetwork::new("home", hearth_kinds::HomeNetworkSpec::default()),
         aliases: Default::default(),

@@ -40,6 +40,8 @@ pub(super) fn router(
     let outsiders = Outsiders::new(store.clone(), authenticator.app_sessions.connections.clone());
     let (limits, tickets) = (authenticator.limits.clone(), Tickets::default());
     let address = sign_in.address.clone();
+    let held_requests =
+        super::held_requests::routes(store.clone(), backends.as_ref().map(|backends| backends.proxy.clone()));
     let file_links = ShareLinks::new(store.clone(), backends, authorizer.clone(), limits.clone(), address);
     let (files, visits) = files::routes(tickets.clone(), &file_links, data_dir);
     let live = LiveState {
@@ -58,6 +60,7 @@ pub(super) fn router(
         .route(&format!("{CHECK_PATH}{{route}}"), get(check::answer))
         .with_state(authenticator.app_sessions.clone())
         .merge(users::anonymous_routes(&sign_in, &authenticator, data_dir))
+        .merge(held_requests)
         .merge(visits);
     let endpoints = Router::new()
         .merge(apps::routes())

@@ -4,7 +4,7 @@
 //! they are done, so a crash or an unavailable agent only delays them. Connections of single users, and of visitors behind
 //! another proxy, are closed by `auth::connections`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -141,6 +141,14 @@ impl Proxy for ClosingProxy {
 
     async fn find_taken_ports(&self, ports: &[u16]) -> Result<Vec<u16>, BackendError> {
         self.proxy.find_taken_ports(ports).await
+    }
+
+    async fn set_holds(&self, route_ids: &BTreeSet<String>) -> Result<(), BackendError> {
+        self.proxy.set_holds(route_ids).await
+    }
+
+    async fn list_busy_upstreams(&self) -> Result<Vec<String>, BackendError> {
+        self.proxy.list_busy_upstreams().await
     }
 
     async fn reset(&self, routes: &[ProxyRoute], listeners: &Listeners) -> Result<(), BackendError> {

@@ -1,5 +1,6 @@
 //! Names the program that has the port of the proxy. Caddy only says that its address is in use.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -23,6 +24,14 @@ impl Proxy for PortConflicts {
 
     async fn find_taken_ports(&self, ports: &[u16]) -> Result<Vec<u16>, BackendError> {
         self.0.find_taken_ports(ports).await
+    }
+
+    async fn set_holds(&self, route_ids: &BTreeSet<String>) -> Result<(), BackendError> {
+        self.0.set_holds(route_ids).await
+    }
+
+    async fn list_busy_upstreams(&self) -> Result<Vec<String>, BackendError> {
+        self.0.list_busy_upstreams().await
     }
 
     async fn reset(&self, routes: &[ProxyRoute], listeners: &Listeners) -> Result<(), BackendError> {

@@ -184,7 +184,7 @@ fn written_object(store: &Store, op: Op, target: &str) -> String {
         | Op::RemoveLanBlock => {
             format!("network/{}", short_name(first))
         }
-        Op::WriteProxy | Op::ResetProxy => "proxy".to_owned(),
+        Op::WriteProxy | Op::ResetProxy | Op::SetHolds => "proxy".to_owned(),
         _ => "deleted objects".to_owned(),
     })
 }

@@ -159,7 +159,8 @@ fn has_declared_mounts(
         && own.mounts.len() == spec.mounts.len() + spec.files.len() + spec.folders.len()
 }
 
-/// The proxy serves all hosts of the route, and no route before it takes their requests.
+/// The proxy serves all hosts of the route, and no route before it takes their requests. They wait exactly in
+/// mode `Hold`.
 fn is_route_served(observation: &Observation<'_>, object: &Object, route: &Route) -> bool {
     let spec = &route.spec;
     let id = format!("route-{}", object.uid());
@@ -169,6 +170,8 @@ fn is_route_served(observation: &Observation<'_>, object: &Object, route: &Route
         container.spec.networks.iter().find_map(|link| link.address)
     };
     let is_declared = |action: &RouteAction| match (action, &spec.upstream, spec.mode) {
+        // No request reaches the action.
+        (_, _, RouteMode::Hold) => true,
         (RouteAction::ReverseProxy { address }, Some(upstream), RouteMode::Upstream) => {
             let declared = declared_address(&upstream.container);
             declared.is_none_or(|declared| *address == format!("{declared}:{}", upstream.port))
@@ -193,6 +196,7 @@ fn is_route_served(observation: &Observation<'_>, object: &Object, route: &Route
         Some(ObservedRoute::Managed(route)) => {
             let is_protected = matches!(route.action, RouteAction::Protected { .. });
             route.id == id
+                && observation.machine.holds_requests(&id) == (spec.mode == RouteMode::Hold)
                 && is_declared(route.action.unprotected())
                 && is_protected == spec.access.as_ref().is_some_and(|access| access.needs_sign_in())
         }

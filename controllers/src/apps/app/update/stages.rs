@@ -32,8 +32,9 @@ use crate::apps::app::image_pins::known_image_pins;
 use crate::apps::app::observe::{AppObservation, Source};
 use crate::apps::app::plan::{apply_changed, plan_source};
 use crate::apps::app::render::{Rendering, child_metadata, versioned_spec};
+use crate::apps::app::requests;
 use crate::apps::app::step::{AppStep, apply_one, delete};
-use crate::apps::app::stop::{show_page, stop_container};
+use crate::apps::app::stop::stop_container;
 use crate::apps::app::teardown::has_dependents;
 use crate::support::naming::dns_label;
 use crate::support::typed::ResourceExt;
@@ -188,18 +189,14 @@ fn failing_services(transaction: &Transaction, target: &Rendering<'_>, children:
     transaction.to.images.keys().filter(is_excused).cloned().collect()
 }
 
-/// Switches the Routes to a splash page, then stops each service before its dependencies.
+/// Holds the app's requests, then stops each service before its dependencies.
 fn stop(desired: &Desired<App>, children: &Children) -> Work {
-    let page = show_page(children, Splash::Updating);
-    if desired.object.spec.state == Power::Running && !page.is_empty() {
-        return steps(page);
+    if let Some(closing) = requests::close(desired, children, Splash::Updating) {
+        return Work::Pending(closing);
     }
     if !children.of_kind("Route").all(is_settled) {
         // Otherwise the proxy would send users to the new version while its data may still be rolled back.
-        return Work::Pending(wait_for(
-            children.of_kind("Route"),
-            text!(MaintenancePageAwaited, "Waiting for the maintenance page"),
-        ));
+        return Work::Pending(wait_for(children.of_kind("Route"), requests::wait_for_proxy().message));
     }
     let running: Vec<_> =
         children.containers.iter().filter(|it| !is_stopped(it) && !is_job(it)).cloned().collect();

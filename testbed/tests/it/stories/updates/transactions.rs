@@ -89,7 +89,8 @@ fn real_unhealthy_version_is_rolled_back_with_its_data() {
         server.wait_for("the new version has destroyed the data", is_waiting).await;
         assert!(!notebook.path("notes/pages").exists());
         server.wait_until_idle().await;
-        assert_eq!(server.get_page("notebook").await.status, 503);
+        let route = server.get("Route", "notebook");
+        assert!(route["spec"]["mode"] == "Hold" && route["status"]["applied"] == true, "{route}");
 
         let deadline = server.get("App", "notebook")["spec"]["healthDeadlineSeconds"].as_u64().unwrap();
         // An observation that is under way would time out in one long jump, and the deadline would begin again.

@@ -33,6 +33,7 @@ pub(in crate::http) async fn enforce(
 ) -> Response {
     let (path, has_body) = (request.uri().path(), has_body(request.headers()));
     // The sign-in check of apps and the probes respond at once and briefly, so they keep no connection busy.
+    // Held requests wait below the same path, and have their own limit.
     if !has_body && path.starts_with(CHECK_PATH) {
         return next.run(request).await;
     }

@@ -14,6 +14,7 @@ use super::{Fixture, fixture, free_port};
 
 mod devices;
 mod forwarded;
+mod holds;
 mod machines;
 mod relay_link;
 mod trusted;
