@@ -79,8 +79,31 @@ pub enum RestoreSource {
     /// The Snapshot object to restore from was deleted. Only the backend knows whether the restore has progressed far
     /// enough to complete anyway.
     Deleted,
+    /// The data directories of another instance, which may be running. The new instance must not have those directories
+    /// yet, so nothing is replaced.
+    Live(LiveSource),
     #[serde(untagged)]
     Uid(String),
+}
+
+/// The data of a running instance. Files that it writes during the copy may be copied as of different moments.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LiveSource {
+    pub instance: String,
+    pub directories: Vec<LiveDirectory>,
+}
+
+/// One data directory that is copied from a [`LiveSource`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LiveDirectory {
+    /// The path of the copy.
+    pub path: String,
+    /// The path of the original.
+    pub source_path: String,
+    /// The marker that the copy gets.
+    pub marker: String,
+    /// Limits the copy to these paths inside the directory. Without any, all of it is copied.
+    pub only: Vec<String>,
 }
 
 /// How far the creation of a snapshot is.

@@ -50,7 +50,7 @@ use mounted_files::{
     remove_mounted_files_affects_only_its_container,
 };
 use snapshots::{
-    restore_empties_new_path_and_keeps_unlisted, restore_happens_once_and_can_be_undone,
+    live_copy_fills_only_a_new_instance, restore_empties_new_path_and_keeps_unlisted, restore_happens_once_and_can_be_undone,
     restore_keeps_markers_and_recreates_lost_data, restore_of_unusable_snapshot_changes_nothing,
     snapshot_is_listed_until_it_is_removed, snapshot_refuses_link_and_absent_directory,
 };
@@ -163,6 +163,7 @@ macro_rules! volume_contract_tests {
             read_package_rejects_relative_path
             restore_happens_once_and_can_be_undone
             restore_keeps_markers_and_recreates_lost_data
+            live_copy_fills_only_a_new_instance
             restore_empties_new_path_and_keeps_unlisted
             restore_of_unusable_snapshot_changes_nothing
             snapshot_refuses_link_and_absent_directory

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use async_trait::async_trait;
 use hearth_backends::snapshots::{
-    CopyProgress, Creation, Estimate, NewSnapshot, ObservedSnapshot, RestoreSource, SnapshotId, SnapshotState,
+    CopyProgress, Creation, Estimate, LiveSource, NewSnapshot, ObservedSnapshot, RestoreSource, SnapshotId, SnapshotState,
 };
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_backends::{BackendError, Op, Snapshots};
@@ -135,10 +135,14 @@ impl Disk {
             None => drop(self.snapshots.insert(uid.clone(), stored)),
             Some(SnapshotState::Incomplete) => {
                 self.snapshots.remove(uid);
-                let method = if let Some(source) = &new.restore_from {
+                let mut bytes = estimate.data_bytes;
+                let method = if let Some(RestoreSource::Live(source)) = &new.restore_from {
+                    (stored.replacements, bytes) = (self.copy_live(instance, source)?, 0);
+                    SnapshotMethod::Move
+                } else if let Some(source) = &new.restore_from {
                     let source = match source {
                         RestoreSource::Uid(uid) => self.find_snapshot(instance, uid),
-                        RestoreSource::Deleted => None,
+                        RestoreSource::Deleted | RestoreSource::Live(_) => None,
                     };
                     let Some(source) =
                         source.filter(|source| source.observed.is_some() && !source.is_damaged)
@@ -156,7 +160,7 @@ impl Disk {
                 }
                 stored.observed = Some(ObservedSnapshot {
                     method,
-                    bytes: estimate.data_bytes,
+                    bytes,
                     taken_at: new.taken_at.clone(),
                 });
                 self.snapshots.insert(uid.clone(), stored);
@@ -196,6 +200,26 @@ impl Disk {
         self.snapshots.insert(id.uid.clone(), stored);
         *download = None;
         Ok(false)
+    }
+
+    fn copy_live(&self, instance: &str, source: &LiveSource) -> Result<BTreeMap<String, SavedDir>, BackendError> {
+        let mut copies = BTreeMap::new();
+        for directory in &source.directories {
+            if self.copy(&data_dir(instance, &directory.path))?.is_some() {
+                return Err(BackendError::Conflict(format!("data directory {:?} exists already", directory.path)));
+            }
+            let is_selected = |file: &str| {
+                let is_inside = |path: &String| std::path::Path::new(file).starts_with(path);
+                directory.only.is_empty() || directory.only.iter().any(is_inside)
+            };
+            let originals = self.copy_all(&source.instance, std::slice::from_ref(&directory.source_path))?;
+            for mut copy in originals.into_values() {
+                copy.files.retain(|file, _| is_selected(file));
+                copy.marker = Some(directory.marker.clone());
+                copies.insert(directory.path.clone(), copy);
+            }
+        }
+        Ok(copies)
     }
 
     fn prepare_restore(

@@ -9,7 +9,7 @@ use hearth_backends::host::HostRequest;
 use hearth_backends::instance_files::InstanceFilesRequest;
 use hearth_backends::lan_filter::{LanBlock, LanFilterRequest};
 use hearth_backends::moves::{MoveWork, Moved, MovesRequest};
-use hearth_backends::snapshots::{NewSnapshot, SnapshotId, SnapshotsRequest};
+use hearth_backends::snapshots::{LiveSource, NewSnapshot, RestoreSource, SnapshotId, SnapshotsRequest};
 use hearth_backends::text_files::{TextFilesRequest, TextReplacement};
 use hearth_backends::uplink::UplinkRequest;
 use hearth_backends::writable_layers::WritableLayersRequest;
@@ -30,6 +30,10 @@ pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), Backen
         // The server itself has these directories mounted.
         Request::Snapshots(
             SnapshotsRequest::CreateSnapshot(NewSnapshot { id: SnapshotId { instance, .. }, .. })
+            | SnapshotsRequest::CreateSnapshot(NewSnapshot {
+                restore_from: Some(RestoreSource::Live(LiveSource { instance, .. })),
+                ..
+            })
             | SnapshotsRequest::PrepareSnapshot { instance, .. },
         ) if instance == proxy::INSTANCE => {
             Err(BackendError::Rejected("the proxy's directories have no snapshots".into()))

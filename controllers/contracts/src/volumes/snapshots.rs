@@ -7,7 +7,7 @@
 //!
 //! Contract tests run against both the real backend and its in-memory fake.
 
-use hearth_backends::snapshots::{Creation, NewSnapshot, RestoreSource, SnapshotId, SnapshotState};
+use hearth_backends::snapshots::{Creation, LiveDirectory, LiveSource, NewSnapshot, RestoreSource, SnapshotId, SnapshotState};
 use hearth_backends::{BackendError, Snapshots};
 use hearth_meta::{Time, Timestamp};
 
@@ -82,6 +82,33 @@ pub(super) async fn restore_keeps_markers_and_recreates_lost_data(fixture: &dyn 
     assert_eq!((after.marker.as_deref(), after.mode), (Some("next"), before.mode));
     assert_ne!(after.id, before.id);
     assert_eq!(observed(fixture, &lost).await.marker.as_deref(), Some(MARKER));
+}
+
+pub(super) async fn live_copy_fills_only_a_new_instance(fixture: &dyn VolumeFixture) {
+    write(fixture, "live").await;
+    let directory = |path: &str, source_path: &str, only: Vec<String>| LiveDirectory {
+        path: path.into(),
+        source_path: source_path.into(),
+        marker: "copied".into(),
+        only,
+    };
+    let directories =
+        vec![directory("whole", PATHS[1], Vec::new()), directory("part", PATHS[0], vec!["absent/file".into()])];
+    let copy = |uid: &str| NewSnapshot {
+        id: SnapshotId { instance: "copy".into(), uid: uid.into() },
+        paths: vec!["whole".into(), "part".into()],
+        restore_from: Some(RestoreSource::Live(LiveSource { instance: "i".into(), directories: directories.clone() })),
+        taken_at: Time(Timestamp::UNIX_EPOCH),
+    };
+    complete(fixture, copy("first")).await;
+    let [whole, part] = ["whole", "part"].map(|path| data_dir("copy", path));
+    assert_eq!(fixture.read_text(&whole).as_deref(), Some("live"));
+    assert_eq!(fixture.read_text(&part), None);
+    assert_eq!(observed(fixture, &part).await.marker.as_deref(), Some("copied"));
+    fixture.write_text(&whole, "changed");
+    assert_eq!(read(fixture), ["live"; 2]);
+    let result = finish(fixture.snapshots(), &copy("second")).await;
+    assert!(matches!(result, Err(BackendError::Conflict(_))), "{result:?}");
 }
 
 pub(super) async fn restore_empties_new_path_and_keeps_unlisted(fixture: &dyn VolumeFixture) {

@@ -13,6 +13,7 @@ mod archive;
 mod copy;
 mod download;
 mod jobs;
+mod live;
 mod manifest;
 mod pax;
 mod prepared;
@@ -100,9 +101,14 @@ impl Disk {
             return Err(BackendError::Rejected("a data directory is listed twice".into()));
         }
         if !self.discard_incomplete(&new.id)? {
+            if matches!(new.restore_from, Some(RestoreSource::Live(_))) {
+                // A new instance may have no directory on its disk yet.
+                self.ensure_in_instance(&new.id.instance, SNAPSHOTS_DIR)?;
+            }
             let directory = self.create_snapshot_dir(&new.id)?;
             let prepared = match &new.restore_from {
                 Some(RestoreSource::Uid(source)) => self.prepare_restore(new, source, &directory, job),
+                Some(RestoreSource::Live(source)) => self.prepare_live_copy(new, source, &directory, job),
                 Some(RestoreSource::Deleted) => {
                     Ok(Creation::SourceUnusable("the snapshot no longer exists".into()))
                 }
