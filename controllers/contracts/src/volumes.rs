@@ -50,9 +50,10 @@ use mounted_files::{
     remove_mounted_files_affects_only_its_container,
 };
 use snapshots::{
-    live_copy_fills_only_a_new_instance, restore_empties_new_path_and_keeps_unlisted, restore_happens_once_and_can_be_undone,
-    restore_keeps_markers_and_recreates_lost_data, restore_of_unusable_snapshot_changes_nothing,
-    snapshot_is_listed_until_it_is_removed, snapshot_refuses_link_and_absent_directory,
+    live_copy_fills_only_a_new_instance, restore_empties_new_path_and_keeps_unlisted,
+    restore_happens_once_and_can_be_undone, restore_keeps_markers_and_recreates_lost_data,
+    restore_of_unusable_snapshot_changes_nothing, snapshot_is_listed_until_it_is_removed,
+    snapshot_refuses_link_and_absent_directory,
 };
 
 /// An empty root directory for instances, and ways to tamper with it.

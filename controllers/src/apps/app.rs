@@ -43,6 +43,7 @@ pub(crate) mod awaited_files;
 mod repair;
 pub(crate) mod freeze;
 pub(crate) mod moving;
+pub(crate) mod isolation;
 mod address;
 mod exposure;
 mod available;
@@ -200,7 +201,7 @@ impl Controller for AppController {
                 .chain([granted, silent, moves, imports, disks, domain, restarted])
                 .chain(holds)
                 .chain(awaited_files::watches())
-                .chain([own_proxy::watch(), data_changes::watch()])
+                .chain([own_proxy::watch(), data_changes::watch(), update::trial::watch()])
                 .chain(mail::watches())
                 .collect(),
         }

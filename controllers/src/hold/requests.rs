@@ -84,7 +84,9 @@ impl Requests {
 /// would overwrite the edit, and an export might copy only part of it.
 pub fn find_data_owner(store: &Store, app: &Object) -> Option<Text> {
     let update = app.status_of::<App>().and_then(|status| status.update.as_ref());
-    let is_updating = update.is_some_and(|it| !it.phase.is_finished() && it.phase != UpdatePhase::Pulling);
+    let is_updating = update.is_some_and(|it| {
+        !it.phase.is_finished() && !matches!(it.phase, UpdatePhase::Pulling | UpdatePhase::Trying)
+    });
     let mut requests =
         Requests::load(store, app.uid()).with(Holder::Update, is_updating.then_some(Need::Control));
     // A backup of the running app doesn't block edits. It can upload for hours, while the app itself writes too.

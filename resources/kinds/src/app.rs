@@ -40,6 +40,7 @@ mod pages;
 mod replicas;
 mod slug;
 mod status;
+mod trial;
 mod updates;
 
 pub(crate) use address::check_additional_hostname;
@@ -54,6 +55,7 @@ pub use replicas::{ReplicaCounts, refuse_for_replicas};
 pub(crate) use slug::slug_claim;
 use slug::{allocate, claims};
 pub use status::{AppStatus, ImageUpdate, KeptData, ServiceStatus};
+pub use trial::{TrialPhase, TrialStatus};
 pub(crate) use updates::parse_time_of_day;
 pub use updates::{
     AvailableUpdate, HeldVersion, ImagePullSecret, RollbackRequest, UpdateCheck, UpdateHazard, UpdatePhase,

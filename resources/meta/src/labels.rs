@@ -61,8 +61,13 @@ pub const LISTED_AS: &str = "hearth.dev/listed-as";
 pub const OBSTACLE: &str = "hearth.dev/obstacle";
 /// Annotation on a Package: the first known reason why some of its features may not work.
 pub const WARNING: &str = "hearth.dev/warning";
-/// Label on an App: it is the temporary copy of a restore test, and has no address. The value names the Restore.
+/// Label on an App: it is the temporary copy of a restore test or of an update's trial, and has no address. The value
+/// names the Restore, or else the copy.
 pub const RESTORE_TEST: &str = "hearth.dev/restore-test";
+/// Label on a temporary App or Volume: the UID of the App whose update it tries.
+pub const TRIAL_OF: &str = "hearth.dev/trial-of";
+/// Label on the copy of a trial: it has an address, because a user wants to open it.
+pub const TRIAL_PREVIEW: &str = "hearth.dev/trial-preview";
 /// Label: name of the Machine that an object or its owner is on. Only the store writes it, see [`crate::node`].
 pub const NODE: &str = "hearth.dev/node";
 /// Label: name of the service in the App.
@@ -152,6 +157,11 @@ pub const CHECK_REQUESTED_AT: &str = "hearth.dev/check-requested-at";
 pub const RETRY_REQUESTED_AT: &str = "hearth.dev/retry-requested-at";
 /// Annotation on an App: requests a retry, and allows this one update to dump and restore the app's databases.
 pub const MIGRATION_REQUESTED_AT: &str = "hearth.dev/migration-requested-at";
+/// Annotation on an App: tries the update that the same write requests on a copy of the app's data, and then waits for
+/// [`TRIAL_ACCEPTED`]. Any new value triggers it once.
+pub const TRIAL_REQUESTED_AT: &str = "hearth.dev/trial-requested-at";
+/// Annotation on an App: the `status.update.trial.id` of the trial whose update a user has decided to install.
+pub const TRIAL_ACCEPTED: &str = "hearth.dev/trial-accepted";
 /// Annotation on an App: returns to an earlier Revision and its data. Any new value triggers it once.
 pub const ROLLBACK: &str = "hearth.dev/rollback";
 /// Annotation on an App: a sequence number, and the program and the service of the last command that a user ran in the
@@ -189,7 +199,7 @@ pub fn is_user_request(annotation: &str) -> bool {
     [ACCEPTED, EXPORTING_UNTIL, PAUSED_UNTIL, PUT_BACK_AT, RECONCILE_REQUESTED_AT, RESTART_REQUESTED_AT]
         .contains(&annotation)
         || updates.contains(&annotation)
-        || annotation == PULL_BUILDS
+        || [PULL_BUILDS, TRIAL_ACCEPTED, TRIAL_REQUESTED_AT].contains(&annotation)
         || [DELETED_OBJECTS, FORMERLY_DECLARED, OVERRIDES].contains(&annotation)
         || [ACCEPT_DATA_CHANGE, IGNORE_KEPT_DATA, KEEP_SNAPSHOTS, LAST_COMMAND, LAST_EDIT, USE_KEPT_DATA]
             .contains(&annotation)

@@ -14,6 +14,7 @@ mod displaced;
 mod edge_cases;
 mod interruptions;
 pub(crate) mod ledger;
+mod trials;
 
 use interruptions::Interruption;
 use ledger::{BROKEN, Ledger, NEW, OLD};

@@ -34,6 +34,9 @@ pub struct UpdateOptions {
     pub grants: BTreeMap<String, bool>,
     /// Allows databases to be migrated by dumping and restoring them.
     pub migrate: bool,
+    /// Starts the new version on an isolated copy of the app's data, and installs it only once a user accepts that trial.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub try_on_copy: bool,
 }
 
 #[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]

@@ -6,7 +6,8 @@ use std::collections::BTreeMap;
 
 use async_trait::async_trait;
 use hearth_backends::snapshots::{
-    CopyProgress, Creation, Estimate, LiveSource, NewSnapshot, ObservedSnapshot, RestoreSource, SnapshotId, SnapshotState,
+    CopyProgress, Creation, Estimate, LiveSource, NewSnapshot, ObservedSnapshot, RestoreSource, SnapshotId,
+    SnapshotState,
 };
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_backends::{BackendError, Op, Snapshots};
@@ -158,11 +159,7 @@ impl Disk {
                 if estimate.shortage().is_some() {
                     return Ok(Creation::NoSpace(estimate));
                 }
-                stored.observed = Some(ObservedSnapshot {
-                    method,
-                    bytes,
-                    taken_at: new.taken_at.clone(),
-                });
+                stored.observed = Some(ObservedSnapshot { method, bytes, taken_at: new.taken_at.clone() });
                 self.snapshots.insert(uid.clone(), stored);
             }
             Some(_) => self.replace_next(&new.id),
@@ -202,11 +199,18 @@ impl Disk {
         Ok(false)
     }
 
-    fn copy_live(&self, instance: &str, source: &LiveSource) -> Result<BTreeMap<String, SavedDir>, BackendError> {
+    fn copy_live(
+        &self,
+        instance: &str,
+        source: &LiveSource,
+    ) -> Result<BTreeMap<String, SavedDir>, BackendError> {
         let mut copies = BTreeMap::new();
         for directory in &source.directories {
             if self.copy(&data_dir(instance, &directory.path))?.is_some() {
-                return Err(BackendError::Conflict(format!("data directory {:?} exists already", directory.path)));
+                return Err(BackendError::Conflict(format!(
+                    "data directory {:?} exists already",
+                    directory.path
+                )));
             }
             let is_selected = |file: &str| {
                 let is_inside = |path: &String| std::path::Path::new(file).starts_with(path);

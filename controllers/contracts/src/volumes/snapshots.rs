@@ -7,7 +7,9 @@
 //!
 //! Contract tests run against both the real backend and its in-memory fake.
 
-use hearth_backends::snapshots::{Creation, LiveDirectory, LiveSource, NewSnapshot, RestoreSource, SnapshotId, SnapshotState};
+use hearth_backends::snapshots::{
+    Creation, LiveDirectory, LiveSource, NewSnapshot, RestoreSource, SnapshotId, SnapshotState,
+};
 use hearth_backends::{BackendError, Snapshots};
 use hearth_meta::{Time, Timestamp};
 
@@ -92,12 +94,17 @@ pub(super) async fn live_copy_fills_only_a_new_instance(fixture: &dyn VolumeFixt
         marker: "copied".into(),
         only,
     };
-    let directories =
-        vec![directory("whole", PATHS[1], Vec::new()), directory("part", PATHS[0], vec!["absent/file".into()])];
+    let directories = vec![
+        directory("whole", PATHS[1], Vec::new()),
+        directory("part", PATHS[0], vec!["absent/file".into()]),
+    ];
     let copy = |uid: &str| NewSnapshot {
         id: SnapshotId { instance: "copy".into(), uid: uid.into() },
         paths: vec!["whole".into(), "part".into()],
-        restore_from: Some(RestoreSource::Live(LiveSource { instance: "i".into(), directories: directories.clone() })),
+        restore_from: Some(RestoreSource::Live(LiveSource {
+            instance: "i".into(),
+            directories: directories.clone(),
+        })),
         taken_at: Time(Timestamp::UNIX_EPOCH),
     };
     complete(fixture, copy("first")).await;

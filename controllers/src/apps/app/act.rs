@@ -49,6 +49,8 @@ impl AppController {
             AppStep::RecordHook(journal) | AppStep::RecordRepair(journal) => {
                 Box::pin(self.save_journal(journal, desired)).await
             }
+            AppStep::StartTrial(copy) => Box::pin(self.start_trial(copy, desired)).await,
+            AppStep::FillTrialCopy => self.fill_trial_copy(desired).await,
             AppStep::CheckSpace { paths } => self.check_space(paths, desired).await,
             AppStep::CompareBaseSystems(images) => self.compare_base_systems(images, desired.uid()).await,
             // These steps only appear in a preview, and change nothing.
@@ -74,9 +76,12 @@ impl AppController {
     /// they would block the next restore.
     async fn remove_files(&self, desired: &Desired<App>) -> Result<(), StepError> {
         remove_snapshots(&*self.snapshots, desired.uid()).await.map_err(step_error)?;
-        if !self.store.reserved_uids().is_empty() {
+        // The copy of a trial may be deleted before the markers of its directories are reserved.
+        let is_trial = super::update::trial::origin_of(&desired.object.metadata).is_some();
+        if is_trial || !self.store.reserved_uids().is_empty() {
             let mut left = self.volumes.list().await.map_err(step_error)?;
-            left.retain(|it| it.data_dir.instance == desired.uid() && self.store.is_uid_reserved(&it.marker));
+            left.retain(|it| it.data_dir.instance == desired.uid());
+            left.retain(|it| is_trial || self.store.is_uid_reserved(&it.marker));
             for ListedDataDir { data_dir, marker, .. } in left {
                 self.volumes.remove(&data_dir, &marker).await.map_err(step_error)?;
                 let released = self.store.release_uid(&marker).await;
@@ -88,7 +93,7 @@ impl AppController {
 
     /// Observes the app again, right before a step overwrites its recovery record. Snapshots that only the old record
     /// lists are first restored to the store, so that they are not lost.
-    async fn observe_again(&self, desired: &Desired<App>) -> Result<AppObservation, StepError> {
+    pub(super) async fn observe_again(&self, desired: &Desired<App>) -> Result<AppObservation, StepError> {
         let unavailable = |error: Unavailable| StepError::new(Reason::BackendUnavailable, error.0);
         let observed = Box::pin(self.observe_app(desired)).await.map_err(unavailable)?;
         if observed.recorded_snapshots.is_empty() {
@@ -100,7 +105,11 @@ impl AppController {
 
     /// Saves the journal and, if possible, the recovery record, so that the record lists the Snapshots that the journal
     /// needs.
-    async fn save_journal(&self, journal: &Journal, desired: &Desired<App>) -> Result<(), StepError> {
+    pub(super) async fn save_journal(
+        &self,
+        journal: &Journal,
+        desired: &Desired<App>,
+    ) -> Result<(), StepError> {
         let (observed, mut journal) = (self.observe_again(desired).await?, journal.clone());
         self.save_failed_logs(&mut journal, &observed).await;
         let mut files = if observed.files_saved && !desired.deleting {

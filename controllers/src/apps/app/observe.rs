@@ -146,7 +146,8 @@ impl AppObservation {
 
     pub(super) fn render<'a>(&'a self, source: &'a Source) -> Rendering<'a> {
         let (granted_hosts, closed_services) = (&self.granted_hosts, &self.updates.closed_services);
-        let is_migrating = self.updates.journal.is_migrating();
+        let is_trial = super::update::trial::origin_of(&source.desired.object.metadata).is_some();
+        let is_migrating = self.updates.journal.is_migrating() || is_trial;
         let held_services = &self.repair.held_services;
         Rendering {
             granted_hosts,

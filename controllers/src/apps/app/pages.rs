@@ -46,7 +46,7 @@ pub(super) fn list<'a>(rendering: &Rendering<'a>) -> Vec<Page<'a>> {
         Some(Page {
             additional: Some(page),
             object_name: child_name(app, &format!("page-{}", page.name)),
-            host: spec.page_host(page).filter(|_| !rendering.is_restore_test())?,
+            host: spec.page_host(page).filter(|_| !rendering.is_unattended_copy())?,
             container: rendering.container_name(&page.service),
             port: Some(page.port.into()),
         })

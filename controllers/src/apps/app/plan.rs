@@ -159,7 +159,7 @@ fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> 
         // Stopping needs neither an image nor a valid compose file.
         return Plan::steps(stops);
     }
-    if let Some(plan) = repair::plan_request(observed) {
+    if let Some(plan) = update::trial::plan(desired, observed).or_else(|| repair::plan_request(observed)) {
         return plan;
     }
     if observed.moving.is_on_trial() {

@@ -111,11 +111,14 @@ impl<'a> Rendering<'a> {
 
     /// Whether its main page has a Route.
     pub(super) fn has_route(&self) -> bool {
-        self.has_web_page() && !self.is_restore_test()
+        self.has_web_page() && !self.is_unattended_copy()
     }
 
-    pub(super) fn is_restore_test(&self) -> bool {
-        self.app().metadata.labels.as_ref().is_some_and(|all| all.contains_key(labels::RESTORE_TEST))
+    /// Whether the app is a temporary copy that nobody opens.
+    pub(super) fn is_unattended_copy(&self) -> bool {
+        let has_label =
+            |name: &str| self.app().metadata.labels.as_ref().is_some_and(|all| all.contains_key(name));
+        has_label(labels::RESTORE_TEST) && !has_label(labels::TRIAL_PREVIEW)
     }
 
     pub(super) fn has_replicas(&self) -> bool {

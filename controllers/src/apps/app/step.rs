@@ -44,6 +44,10 @@ pub enum AppStep {
     CheckSpace { paths: Vec<String> },
     /// Finds out whether the old and new PostgreSQL images have the same base system.
     CompareBaseSystems(Vec<ReplacedImage>),
+    /// Creates the temporary App on which an update is tried.
+    StartTrial(Box<Object>),
+    /// Gives such a temporary App the files, Secrets and data of the App whose update it tries.
+    FillTrialCopy,
     /// Creates or updates these children, in this order.
     Apply(Vec<Object>),
     /// Like `Apply`, for children that stop the app. Its event gives the cause, which the status does not record.
@@ -88,6 +92,10 @@ impl Step for AppStep {
             }
             Self::Decide(journal) => activity(journal)
                 .map_or(text!(EndUpdate, "Finish the update"), |it| text!(BeginActivity, "Begin {it}")),
+            Self::StartTrial(copy) => {
+                text!(StartTrial, "Create the temporary copy {name}", name = copy.name())
+            }
+            Self::FillTrialCopy => text!(FillTrialCopy, "Copy the data for the trial"),
             Self::RecordHook(_) => text!(RecordHook, "Record the hook's result"),
             Self::RecordRepair(_) => text!(RecordRepair, "Record whether the app's data needs a repair"),
             Self::CheckSpace { .. } => text!(CheckUpdateSpace, "Check disk space for the update"),
@@ -113,12 +121,15 @@ impl Step for AppStep {
     }
 
     fn is_slow(&self) -> bool {
-        matches!(self, Self::CheckSpace { .. } | Self::CompareBaseSystems(_) | Self::Move(_))
+        matches!(
+            self,
+            Self::CheckSpace { .. } | Self::FillTrialCopy | Self::CompareBaseSystems(_) | Self::Move(_)
+        )
     }
 
     fn timeout(&self) -> Duration {
         match self {
-            Self::CheckSpace { .. } => MEASURE_TIMEOUT,
+            Self::CheckSpace { .. } | Self::FillTrialCopy => MEASURE_TIMEOUT,
             Self::Move(_) => crate::storage::moves::TIMEOUT,
             _ => DEFAULT_STEP_TIMEOUT,
         }
@@ -168,6 +179,12 @@ impl Step for AppStep {
                     Some(failure) => ("HookFailed", failure),
                     None => ("HookEnded", text!(HookEnded, "Recorded the hook's result")),
                 }
+            }
+            Self::StartTrial(copy) => {
+                ("Updating", text!(TrialStarted, "Created the temporary copy {name}", name = copy.name()))
+            }
+            Self::FillTrialCopy => {
+                ("Updating", text!(TrialCopyFilled, "Finished copying the data for the trial"))
             }
             Self::RecordRepair(journal) => super::repair::event(journal),
             Self::CheckSpace { .. } => {

@@ -5,10 +5,11 @@
 //! - [`machine`] is the state machine. Start there.
 //! - [`start`] decides when a transaction begins and what cancels it.
 //! - [`stages`] plans the work of each stage and reports when it is done or has failed.
+//! - [`trial`] tries the new version on a copy of the app's data first.
 //! - [`journal`] is the file that records progress. Each decision is saved there first, so that it survives a crash.
 //! - [`observe`] chooses the version that the rest of the controller renders, from those that [`sources`] keeps.
 //!
-//! Only [`observe`] and [`logs`] have side effects.
+//! Only [`observe`], [`logs`] and the copies of a [`trial`] have side effects.
 
 use hearth_engine::controller::{Desired, Plan};
 use hearth_kinds::app::HookEvent;
@@ -43,6 +44,7 @@ pub(crate) mod restored;
 pub(super) mod sources;
 mod stages;
 mod start;
+pub(super) mod trial;
 pub(super) mod version;
 
 pub use data::{AppOutline, outline, snapshot_for_rollback};
@@ -97,7 +99,7 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
 pub(super) fn need(desired: &Desired<App>, observed: &AppObservation) -> Option<Need> {
     let transaction = observed.updates.journal.transaction.as_ref()?;
     Some(match transaction.stage {
-        Stage::Pulling => Need::Share,
+        Stage::Pulling | Stage::Trying => Need::Share,
         Stage::Reverting if stages::has_lost_snapshot(transaction, desired, observed) => Need::Restore,
         _ => Need::Control,
     })
@@ -135,7 +137,7 @@ fn run_hook(transaction: &Transaction, desired: &Desired<App>, observed: &AppObs
 /// An app that is down keeps its install slot, but its steps never queue for one.
 fn keep_slot(plan: Plan<AppStep>, stage: Stage) -> Plan<AppStep> {
     match stage {
-        Stage::Pulling | Stage::Checking => plan,
+        Stage::Pulling | Stage::Trying | Stage::Checking => plan,
         _ => Plan { holds_slot: plan.steps.is_empty() && plan.wait.is_some(), ..plan },
     }
 }

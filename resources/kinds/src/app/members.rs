@@ -83,6 +83,8 @@ const DECISIONS: &[Decision] = &[
             labels::PULL_REQUESTED_AT,
             labels::RETRY_REQUESTED_AT,
             labels::ROLLBACK,
+            labels::TRIAL_ACCEPTED,
+            labels::TRIAL_REQUESTED_AT,
             labels::USE_KEPT_DATA,
         ],
         ..Decision::of(
@@ -110,6 +112,7 @@ const DECISIONS: &[Decision] = &[
                 "spec.oidc.redirects",
                 "spec.updates.minimumAgeDays",
                 "spec.updates.policy",
+                "spec.updates.tryOnCopy",
                 "spec.updates.window.end",
                 "spec.updates.window.start",
                 "spec.values[].name",
@@ -174,7 +177,9 @@ fn situations(app: &Value, exists: Exists<'_>) -> Vec<Situation> {
         mail,
     } = Permissions::deserialize(&spec["permissions"]).unwrap_or_default();
     let mut data = spec["data"].as_array().into_iter().flatten().filter_map(|data| data["folder"].as_str());
-    let is_granted = host_network
+    // The copy of a trial has no grants, but it has the data and passwords of an app that may have some.
+    let is_granted = app["metadata"]["labels"][labels::TRIAL_OF].is_string()
+        || host_network
         || lan
         || mail
         || ports.len() + folders.len() + devices.len() + capabilities.len() + apps.len() > 0

@@ -5,7 +5,7 @@ use hearth_meta::{Problem, SignedDuration, Text, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::UpdateCandidate;
+use super::{TrialStatus, UpdateCandidate};
 use crate::revision::RevisionImage;
 
 /// When new versions are installed.
@@ -23,11 +23,19 @@ pub struct Updates {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 90))]
     pub minimum_age_days: Option<u32>,
+    /// Whether an automatic update first runs on an isolated copy of the app's data, so that a broken version causes no
+    /// downtime. Defaults to true.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub try_on_copy: Option<bool>,
 }
 
 impl Updates {
     /// This gives a publisher time to withdraw a broken release, even over a weekend.
     pub const DEFAULT_MINIMUM_AGE_DAYS: u32 = 3;
+
+    pub fn tries_on_copy(&self) -> bool {
+        self.try_on_copy.unwrap_or(true)
+    }
 
     /// Returns how long an automatic update waits after its version was first found.
     pub fn minimum_age(&self) -> SignedDuration {
@@ -221,6 +229,9 @@ pub struct UpdateStatus {
     #[serde(flatten, with = "field::message", default, skip_serializing_if = "Option::is_none")]
     #[schemars(!flatten, with = "Option<Text>")]
     pub message: Option<Text>,
+    /// The trial of the new version on a copy of the app's data; absent if the update has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trial: Option<TrialStatus>,
     /// Known risks of this update.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hazards: Vec<UpdateHazard>,
@@ -238,6 +249,8 @@ pub struct UpdateStatus {
 pub enum UpdatePhase {
     /// The new images are being pulled while the old version keeps running.
     Pulling,
+    /// The new version is being tried on a copy of the data while the old version keeps running.
+    Trying,
     /// Risks and free space are being checked while the old version keeps running.
     Checking,
     /// The old version is being stopped.

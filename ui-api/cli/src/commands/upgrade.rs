@@ -24,6 +24,7 @@ use crate::wait::{follow, status_text};
 mod available;
 mod new_version;
 pub(crate) mod plan_text;
+mod trial;
 
 /// Update an app, or list available updates.
 ///
@@ -33,7 +34,7 @@ pub(crate) mod plan_text;
 #[derive(Debug, Args)]
 #[command(
     group = ArgGroup::new("of_one_app").multiple(true).requires("name").conflicts_with("all")
-        .args(["compose", "package", "set", "catalog", "grant", "deny", "migrate", "show"]),
+        .args(["compose", "package", "set", "catalog", "grant", "deny", "migrate", "try_on_copy", "accept", "show"]),
     mut_arg("wait", |wait| wait.help("Wait until the app is Ready even if no image changes").hide_short_help(true)),
     after_help = "Examples:\n  hearth upgrade                       (list available updates)\n  hearth upgrade jellyfin\n  hearth upgrade photos --compose docker-compose.yml --dry-run\n  hearth rollback photos               (undo the update)\n  hearth set app/photos updates.policy=Auto    (update automatically overnight)"
 )]
@@ -54,6 +55,12 @@ pub(super) struct Upgrade {
     /// Allow a database to be dumped and restored for a new major version.
     #[arg(long)]
     migrate: bool,
+    /// Start the new version on an isolated copy of the app's data, which you can open before you decide.
+    #[arg(long = "try")]
+    try_on_copy: bool,
+    /// Install the update that was tested with --try.
+    #[arg(long, conflicts_with_all = ["compose", "package", "set", "catalog", "grant", "deny", "migrate", "try_on_copy", "show"])]
+    accept: bool,
     /// Print the App manifest.
     #[arg(long, hide_short_help = true)]
     show: bool,
@@ -69,6 +76,7 @@ pub(super) struct Upgrade {
 
 pub(super) async fn run(args: Upgrade, client: &Client, out: &Output) -> Outcome {
     match &args.name {
+        Some(name) if args.accept => trial::accept(&parse_app(name, client)?, &args, client, out).await,
         Some(name) => upgrade_app(&parse_app(name, client)?, &args, client, out).await,
         None if args.all => upgrade_all(&args, client, out).await,
         None => available::list(client, out).await,

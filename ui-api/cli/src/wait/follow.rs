@@ -4,8 +4,8 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use hearth_api::update::Requests;
-use hearth_kinds::app::{UpdatePhase, UpdateStatus, UpdateTrigger};
-use hearth_meta::labels::{PULL_REQUESTED_AT, RECONCILE_REQUESTED_AT};
+use hearth_kinds::app::{TrialStatus, UpdatePhase, UpdateStatus, UpdateTrigger};
+use hearth_meta::labels::{PULL_REQUESTED_AT, RECONCILE_REQUESTED_AT, TRIAL_REQUESTED_AT};
 use hearth_meta::{Reason, Summary, Timestamp};
 use serde_json::json;
 
@@ -35,7 +35,10 @@ pub(crate) fn evaluate(requests: &Requests, app: &ApiObject) -> Option<WaitResul
             && update.trigger != UpdateTrigger::Rollback
             && (summary, status.common.reason) == (Summary::Ready, Some(Reason::Stopped))
     };
-    let has_ended = status.update.as_ref().is_none_or(|it| it.phase.is_finished() || waits_for_start(it));
+    let is_tried =
+        |it: &UpdateStatus| requests.contains_key(TRIAL_REQUESTED_AT) && undecided_trial(it).is_some();
+    let has_ended =
+        status.update.as_ref().is_none_or(|it| it.phase.is_finished() || waits_for_start(it) || is_tried(it));
     match status.common.reason {
         // An update that only the spec asks for may be about to begin.
         _ if requests.is_empty() && summary == Summary::Progressing => None,
@@ -95,10 +98,28 @@ pub(crate) async fn wait_for_result(
         status_text::next_step(target, &update, client.now())
             .iter()
             .for_each(|it| out.note(&format!("  {it}")));
+    } else if let Some(trial) = undecided_trial(&update) {
+        print_trial(target, trial, out);
     } else {
         out.line(&format!("{target} is stopped; the update finishes when you start it"));
     }
     Ok(())
+}
+
+fn undecided_trial(update: &UpdateStatus) -> Option<&TrialStatus> {
+    update.trial.as_ref().filter(|trial| trial.awaits_decision_since.is_some())
+}
+
+fn print_trial(target: &Target, trial: &TrialStatus, out: &Output) {
+    let result = trial.message.as_deref().unwrap_or("the new version works on a copy of the app's data");
+    out.line(&format!("{target}: {result}"));
+    if let Some(url) = &trial.url {
+        out.line(&format!("Open the copy at {url}; changes that you make there are discarded"));
+    }
+    let name = status_text::argument(target);
+    out.note(&format!(
+        "  install the update with `hearth upgrade {name} --accept` within 24 hours, or cancel it with `hearth rollback {name}`"
+    ));
 }
 
 /// The containers of a failed version are removed, and their logs with them.

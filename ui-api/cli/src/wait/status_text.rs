@@ -56,6 +56,7 @@ pub(crate) fn held(status: &AppStatus) -> Option<String> {
 pub(crate) fn activity(phase: UpdatePhase) -> &'static str {
     match phase {
         UpdatePhase::Pulling => "pulling images",
+        UpdatePhase::Trying => "testing the new version on a copy",
         UpdatePhase::Checking => "checking databases and disk space",
         UpdatePhase::Stopping => "stopping",
         UpdatePhase::Snapshotting => "taking a snapshot",

@@ -7,9 +7,13 @@
 use std::collections::BTreeMap;
 
 use hearth_kinds::App;
-use hearth_kinds::app::{HookEvent, HookResult, ImageUpdate, UpdateHazard, UpdateStatus, UpdateTrigger};
+use hearth_kinds::app::{
+    HookEvent, HookResult, ImageUpdate, TrialStatus, UpdateHazard, UpdateStatus, UpdateTrigger,
+};
 use hearth_kinds::revision::RevisionImage;
-use hearth_meta::labels::{MIGRATION_REQUESTED_AT, PULL_REQUESTED_AT, RETRY_REQUESTED_AT, ROLLBACK};
+use hearth_meta::labels::{
+    MIGRATION_REQUESTED_AT, PULL_REQUESTED_AT, RETRY_REQUESTED_AT, ROLLBACK, TRIAL_REQUESTED_AT,
+};
 use hearth_meta::text::field;
 use hearth_meta::{Text, Time, text};
 use serde::{Deserialize, Serialize};
@@ -24,8 +28,8 @@ use crate::apps::app::observe::Files;
 /// it refers to.
 const JOURNAL_FILE: &str = ".hearth/updates.json";
 /// The annotations on an App that request an update or a rollback. Each new value is one request.
-const REQUEST_ANNOTATIONS: [&str; 4] =
-    [PULL_REQUESTED_AT, RETRY_REQUESTED_AT, MIGRATION_REQUESTED_AT, ROLLBACK];
+const REQUEST_ANNOTATIONS: [&str; 5] =
+    [PULL_REQUESTED_AT, RETRY_REQUESTED_AT, MIGRATION_REQUESTED_AT, TRIAL_REQUESTED_AT, ROLLBACK];
 /// How many finished requests are remembered, so that applying an old manifest does not repeat the rollback that it
 /// requests.
 const REMEMBERED_REQUESTS: usize = 20;
@@ -88,6 +92,9 @@ pub(in crate::apps::app) struct Transaction {
     /// Whether the data in `snapshot` needs a repair if it is put back.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(in crate::apps::app) needs_repair_if_reverted: bool,
+    /// The trial of `to` on a copy of the data; `None` if the transaction has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) trial: Option<TrialStatus>,
     /// The database changes that the existing data would not survive without a migration.
     pub(super) hazards: Vec<UpdateHazard>,
     /// The PostgreSQL services whose indexes are rebuilt, because their base system changes.
@@ -141,6 +148,7 @@ impl Transaction {
             snapshot: None,
             restore_from: None,
             needs_repair_if_reverted: false,
+            trial: None,
             hazards: Vec::new(),
             reindexed: Vec::new(),
             failing_before: Vec::new(),

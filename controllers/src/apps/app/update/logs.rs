@@ -61,14 +61,13 @@ impl AppController {
     pub(in crate::apps::app) async fn save_failed_logs(&self, next: &mut Journal, observed: &AppObservation) {
         let before = observed.updates.journal.transaction.as_ref().map(|transaction| transaction.stage);
         let Some(transaction) = &mut next.transaction else { return };
-        if !matches!(before, Some(Stage::Migrating | Stage::Starting))
-            || !matches!(transaction.stage, Stage::Reverting | Stage::Reopening(Ending::RolledBack))
-            || transaction.cancellation.is_some()
-        {
-            return;
-        }
+        let has_failed = matches!(before, Some(Stage::Migrating | Stage::Starting))
+            && matches!(transaction.stage, Stage::Reverting | Stage::Reopening(Ending::RolledBack))
+            && transaction.cancellation.is_none();
+        let own = has_failed.then_some(observed.children.containers.as_slice());
+        let Some(containers) = own.or(super::trial::failed_containers(transaction, observed)) else { return };
         let since = transaction.started_at.0;
-        let containers = observed.children.containers.iter();
+        let containers = containers.iter();
         let logs = join_all(containers.map(|container| self.read_log(container, since))).await;
         let logs = Vec::from_iter(logs.into_iter().flatten().filter(|(_, lines)| !lines.is_empty()));
         let share = MAX_BYTES / logs.len().max(1);

@@ -7,11 +7,13 @@
 //!                                                                         +> Reverting +
 //! ```
 //!
+//! An update with a trial passes through `Trying` between `Pulling` and `Checking`.
+//!
 //! The transition to `Reopening` is the commit. Until then users have no access, so rolling back loses nothing.
 //! Afterwards only a rollback that a user requests replaces data.
 
 use hearth_kinds::app::UpdateTrigger;
-use hearth_meta::labels::{PULL_REQUESTED_AT, RETRY_REQUESTED_AT};
+use hearth_meta::labels::{PULL_REQUESTED_AT, RETRY_REQUESTED_AT, TRIAL_REQUESTED_AT};
 use hearth_meta::{Text, Time, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -23,6 +25,8 @@ pub(in crate::apps::app) enum Stage {
     /// Pulls the new images while the old version still runs.
     #[default]
     Pulling,
+    /// Tries the new version on a copy of the data while the old version still runs.
+    Trying,
     /// Checks that the update is safe, and that there is disk space for a snapshot.
     Checking,
     Stopping,
@@ -82,13 +86,14 @@ fn next_stage(transaction: &Transaction, event: &Event) -> Stage {
     use Event::{Cancelled, Done, Failed};
     use Stage::{
         Checking, Finished, Migrating, Pulling, Reopening, Restoring, Reverting, Snapshotting, Starting,
-        Stopping,
+        Stopping, Trying,
     };
 
     let has_snapshot = transaction.snapshot.is_some();
     match (transaction.stage, event) {
         (Pulling, Done) if transaction.is_needless => Finished(Dropped),
-        (Pulling, Done) => Checking,
+        (Pulling, Done) if transaction.trial.is_some() => Trying,
+        (Pulling | Trying, Done) => Checking,
         (Checking, Done) if has_snapshot => Stopping,
         (Stopping, Done) if transaction.restore_from.is_some() => Restoring,
         (Stopping, Done) => Snapshotting,
@@ -99,8 +104,8 @@ fn next_stage(transaction: &Transaction, event: &Event) -> Stage {
         (Starting, Done) => Reopening(Succeeded),
 
         // The old version still serves.
-        (Pulling | Checking, Cancelled(_)) => Finished(Dropped),
-        (Pulling | Checking, Failed(_)) => Finished(Aborted),
+        (Pulling | Trying | Checking, Cancelled(_)) => Finished(Dropped),
+        (Pulling | Trying | Checking, Failed(_)) => Finished(Aborted),
         // The old version was stopped, but its data is unchanged.
         (Stopping | Snapshotting | Restoring, Failed(_) | Cancelled(_)) => Reopening(Aborted),
         // The new version may have changed the data.
@@ -159,7 +164,8 @@ fn commit(journal: &mut Journal, transaction: &Transaction, ending: Ending) {
     let mut requests = transaction.requests.clone();
     if transaction.cancellation.is_some() && !is_rollback {
         // These requests stay open for the update that replaces this one. Consent to a migration does not.
-        requests.retain(|name, _| ![PULL_REQUESTED_AT, RETRY_REQUESTED_AT].contains(&name.as_str()));
+        let open = [PULL_REQUESTED_AT, RETRY_REQUESTED_AT, TRIAL_REQUESTED_AT];
+        requests.retain(|name, _| !open.contains(&name.as_str()));
     }
     if let Some(request) = requests.get(PULL_REQUESTED_AT) {
         journal.image_update = Some(report::image_update(transaction, request, ending));

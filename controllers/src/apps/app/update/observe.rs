@@ -17,6 +17,7 @@ use super::journal::Journal;
 use super::machine::Stage;
 use super::ports::closed_services;
 use super::sources::Sources;
+use super::trial::TrialObservation;
 use super::version::Version;
 use crate::apps::app::AppController;
 use crate::apps::app::data_changes::{Baseline, find_unaccepted};
@@ -42,6 +43,7 @@ pub(in crate::apps::app) struct UpdateObservation {
     /// The Containers that wrote the existing data, for checking that the new version still finds that data.
     pub(in crate::apps::app) baseline: Baseline,
     pub(super) notes: StageNotes,
+    pub(super) trial: TrialObservation,
 }
 
 /// What this process has observed during the current stage. After a restart it is observed again.
@@ -119,6 +121,7 @@ impl AppController {
         if desired.deleting {
             return Ok(());
         }
+        observed.updates.trial = TrialObservation::load(&self.store, desired, &observed.updates.journal)?;
         if observed.updates.journal.current.is_none() {
             self.begin_journal(desired, saved, observed);
         }

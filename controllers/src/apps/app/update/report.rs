@@ -96,6 +96,7 @@ fn in_progress(transaction: &Transaction) -> UpdateStatus {
         held_images: Vec::new(),
         failures: 0,
         message: transaction.message.clone(),
+        trial: super::trial::report(transaction),
         hazards: transaction.hazards.clone(),
         saved_logs: Vec::new(),
         warnings: transaction.warnings.clone(),
@@ -112,6 +113,7 @@ pub(super) fn finished(transaction: &Transaction, now: Timestamp) -> UpdateStatu
 fn phase(stage: Stage) -> UpdatePhase {
     match stage {
         Stage::Pulling => UpdatePhase::Pulling,
+        Stage::Trying => UpdatePhase::Trying,
         Stage::Checking => UpdatePhase::Checking,
         Stage::Stopping => UpdatePhase::Stopping,
         Stage::Snapshotting => UpdatePhase::Snapshotting,
@@ -139,6 +141,7 @@ pub(in crate::apps::app) fn activity(journal: &Journal) -> Option<Text> {
     let transaction = journal.transaction.as_ref()?;
     Some(match transaction.stage {
         Stage::Pulling => text!(ActivityPulling, "pulling the update's images"),
+        Stage::Trying => super::trial::describe(transaction),
         Stage::Checking => text!(ActivityChecking, "checking the update"),
         Stage::Stopping if transaction.is_rollback() => {
             text!(ActivityStoppingForRollback, "stopping the app for a rollback")

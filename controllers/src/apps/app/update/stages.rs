@@ -67,6 +67,7 @@ pub(super) fn work(transaction: &mut Transaction, desired: &Desired<App>, observ
         // The remaining stages need the target version, whose saved compose file could not be loaded.
         (_, None) => Work::Failed(observed.updates.problem.clone().unwrap_or_default()),
         (Stage::Pulling, Some(target)) => pull(transaction, target, observed),
+        (Stage::Trying, Some(target)) => super::trial::work(transaction, target, desired, observed),
         (Stage::Checking, Some(target)) => check(transaction, &observed.render(target), observed),
         (Stage::Migrating, Some(target)) => {
             let (target, children) = (observed.render(target), &observed.children);
@@ -433,7 +434,7 @@ pub(super) fn steps(steps: Vec<AppStep>) -> Work {
 }
 
 /// The version that runs is still created and repaired while the transaction waits.
-fn while_serving(waiting: Plan<AppStep>, observed: &AppObservation) -> Work {
+pub(super) fn while_serving(waiting: Plan<AppStep>, observed: &AppObservation) -> Work {
     let plan = plan_source(observed);
     Work::Pending(if plan.steps.is_empty() { waiting } else { plan })
 }

@@ -53,6 +53,7 @@ pub(super) fn begin(desired: &Desired<App>, observed: &AppObservation) -> Option
     // Otherwise an old Snapshot would be mistaken for this transaction's.
     let used = observed.children.snapshots.iter().filter_map(|snapshot| transaction_number(snapshot));
     let transactions = used.fold(journal.transactions, u64::max).saturating_add(1);
+    transaction.trial = super::trial::begin(&transaction, desired, transactions);
     Some(Journal { transaction: Some(transaction), transactions, ..journal.clone() })
 }
 
@@ -121,7 +122,7 @@ pub(super) fn cancellation(
         Stage::Reverting | Stage::Reopening(_) => None,
         _ if transaction.is_rollback() => None,
         _ if is_edited => Some(Cancellation::Edited),
-        Stage::Pulling if requests != transaction.requests => Some(Cancellation::Edited),
+        Stage::Pulling | Stage::Trying if requests != transaction.requests => Some(Cancellation::Edited),
         _ => None,
     }
 }

@@ -56,6 +56,10 @@ impl AppContents {
         let (mut data, mut left_out) = (Vec::new(), Vec::new());
         let mut volumes = store.dependents(app.uid());
         volumes.retain(|child| child.is::<Volume>() && !child.is_terminating());
+        // The database dump for an update's trial is temporary.
+        volumes.retain(|it| {
+            it.metadata.labels.iter().all(|all| !all.contains_key(hearth_meta::labels::TRIAL_OF))
+        });
         for volume in &volumes {
             let volume = volume.typed::<Volume>()?;
             let path = volume.spec.path.clone();

@@ -8,14 +8,14 @@ use std::time::Duration;
 
 use hearth_engine::WriteError;
 use hearth_engine::store::{Deletion, Preconditions};
-use hearth_kinds::app::Permissions;
-use hearth_kinds::{AppSpec, DataPolicy, Power, Restore};
-use hearth_meta::labels::{PACKAGE_VERSION, RESTORE_TEST};
+use hearth_kinds::{DataPolicy, Restore};
+use hearth_meta::labels::RESTORE_TEST;
 use hearth_meta::node::MAIN;
-use hearth_meta::{ObjectMeta, text};
+use hearth_meta::text;
 
 use super::app::{Restored, derive_uid, snapshot_id};
-use crate::apps::app::{owner, restored};
+use crate::apps::app::isolation::{isolate, secret_for_copy};
+use crate::apps::app::restored;
 use crate::operations::backups::BackupContext;
 use crate::operations::backups::joined::{find_outage, node_of_item};
 use crate::operations::backups::procedure::{Halt, Phase, write_options};
@@ -35,7 +35,7 @@ fn copy_uid(restore: &Restore) -> String {
 /// Turns the backed-up app into the copy: renames it and its Secrets, and removes its hostnames, ports and permissions.
 pub(super) fn make(
     restore: &Restore,
-    Restored { mut app, files, mut secrets }: Restored,
+    Restored { mut app, files, secrets }: Restored,
 ) -> Result<Restored, String> {
     let files = restored::as_it_ran(&mut app, files)?;
     let uid = copy_uid(restore);
@@ -44,45 +44,11 @@ pub(super) fn make(
         .r#as
         .clone()
         .unwrap_or_else(|| format!("{}-test-{}", dns_label(app.name(), 20), &uid[..4]));
-    let secret_name = |original: &str| format!("{name}-{original}");
-    for secret in &mut secrets {
-        let (name, owner_references) = (Some(secret_name(secret.name())), Some(vec![owner(&name, &uid)]));
-        secret.metadata = ObjectMeta {
-            name,
-            owner_references,
-            namespace: secret.metadata.namespace.take(),
-            ..ObjectMeta::default()
-        };
-    }
-    let sources = app.spec.values.iter_mut().filter_map(|value| value.value_from.as_mut());
-    let names = sources.map(|source| &mut source.secret_key_ref.name);
-    names
-        .chain(app.spec.image_pull_secrets.iter_mut().map(|pull| &mut pull.name))
-        .for_each(|name| *name = secret_name(name));
-    app.spec = AppSpec {
-        slug: None,
-        preferred_slugs: vec![name.clone()],
-        local_name: None,
-        host_names: Vec::new(),
-        web_port: None,
-        exposure: hearth_kinds::exposure::AppExposure::Home,
-        state: Power::Running,
-        permissions: Permissions { internet: false, ..Permissions::default() },
-        updates: None,
-        data_policy: if restore.spec.test { DataPolicy::Delete } else { DataPolicy::Retain },
-        ..app.spec
-    };
-    // Replicas cannot be cut off from the internet, so a copy runs as single containers.
-    app.spec.node.take_if(|node| node == hearth_meta::node::ANY);
-    app.spec.replicas = None;
-    for page in &mut app.spec.pages {
-        (page.host_names, page.web_port) = (Vec::new(), None);
-    }
-    app.spec.data.iter_mut().for_each(|data| data.folder = None);
-    app.metadata.annotations.iter_mut().for_each(|all| all.retain(|name, _| name == PACKAGE_VERSION));
+    let secrets = secrets.into_iter().map(|secret| secret_for_copy(secret, (&name, &uid))).collect();
+    let data_policy = if restore.spec.test { DataPolicy::Delete } else { DataPolicy::Retain };
+    let mut app = isolate(app, (&name, &uid), data_policy);
     app.metadata.labels =
         restore.spec.test.then(|| [(RESTORE_TEST.to_owned(), dns_label(restore.name(), 63))].into());
-    (app.metadata.name, app.metadata.uid) = (Some(name), Some(uid));
     Ok(Restored { app, files, secrets })
 }
 

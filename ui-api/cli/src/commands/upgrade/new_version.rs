@@ -47,6 +47,7 @@ impl NewVersion {
             answers: source.answers()?,
             grants: args.grants.decisions(),
             migrate: args.migrate,
+            try_on_copy: args.try_on_copy,
             ..UpdateOptions::default()
         };
         // With a version of the catalog, `--set` answers its questions.

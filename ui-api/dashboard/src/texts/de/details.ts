@@ -171,6 +171,8 @@ export const details: Translation['details'] = {
     requests: {
       'hearth.dev/pull-requested-at': 'hat ein Update angefordert',
       'hearth.dev/retry-requested-at': 'hat ein Update erneut versucht',
+      'hearth.dev/trial-requested-at': 'hat den Test eines Updates angefordert',
+      'hearth.dev/trial-accepted': 'hat ein getestetes Update bestätigt',
       'hearth.dev/migration-requested-at': 'hat eine Datenbankmigration erlaubt',
       'hearth.dev/rollback': 'hat eine frühere Version angefordert',
       'hearth.dev/check-requested-at': 'hat nach einem Update gesucht',

@@ -114,6 +114,7 @@ export const form: Translation['form'] = {
     'spec.updates': { label: 'Automatische Updates' },
     'spec.updates.policy': { label: 'Automatische Updates' },
     'spec.updates.minimumAgeDays': { label: 'Wartezeit (Tage)' },
+    'spec.updates.tryOnCopy': { label: 'Updates zuerst mit einer Kopie testen' },
     'spec.updates.window.start': { label: 'Beginn des Update-Fensters' },
     'spec.updates.window.end': { label: 'Ende des Update-Fensters' },
     'spec.data': { label: 'Daten bei einem Update' },

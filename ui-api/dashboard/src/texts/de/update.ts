@@ -13,6 +13,7 @@ export const update: Translation['update'] = {
   isPutBack: 'wird zurückgesetzt',
   phases: {
     Pulling: 'Wird geladen',
+    Trying: 'Test mit einer Kopie',
     Checking: 'Wird geprüft',
     Stopping: 'Stoppt',
     Snapshotting: 'Snapshot wird erstellt',
@@ -30,6 +31,19 @@ export const update: Translation['update'] = {
     asksMore: 'Das Update fordert neue Berechtigungen an und muss von dir geprüft werden.',
     automatic: (start) => `Wird ab ${start} automatisch installiert.`,
     afterMinimumAge: (time) => `Das nächste automatische Update folgt nach der Wartezeit am ${time}.`,
+  },
+  trial: {
+    request: 'Zuerst mit einer Kopie testen',
+    requestHint:
+      'Die App läuft weiter. Die Kopie hat keinen Zugriff auf Internet oder LAN und lässt sich vor der Entscheidung öffnen.',
+    start: 'Test starten',
+    finished: 'Test abgeschlossen',
+    passed: 'Die neue Version funktioniert mit einer Kopie der App-Daten. Änderungen in der Kopie werden verworfen.',
+    decide: 'Hearth bricht das Update ab, wenn es nicht innerhalb von 24 Stunden nach dem Test installiert wird.',
+    open: 'Kopie öffnen',
+    install: 'Update installieren',
+    automatic: 'Updates zuerst mit einer Kopie testen',
+    automaticHint: 'Eine Version, die mit einer Kopie der App-Daten fehlschlägt, wird ohne Ausfallzeit zurückgehalten.',
   },
   outcome: {
     updated: (version) => `Auf ${versionOr(version, 'einen neueren Build')} aktualisiert`,

@@ -170,6 +170,8 @@ export const details = {
     requests: {
       'hearth.dev/pull-requested-at': 'requested an update',
       'hearth.dev/retry-requested-at': 'retried an update',
+      'hearth.dev/trial-requested-at': 'requested a trial of an update',
+      'hearth.dev/trial-accepted': 'accepted the trial of an update',
       'hearth.dev/migration-requested-at': 'approved a database migration',
       'hearth.dev/rollback': 'requested a rollback',
       'hearth.dev/check-requested-at': 'checked for updates',

@@ -114,6 +114,7 @@ const app: Record<string, FieldWords> = {
   'spec.updates': { label: 'Automatic updates' },
   'spec.updates.policy': { label: 'Automatic updates' },
   'spec.updates.minimumAgeDays': { label: 'Waiting period (days)' },
+  'spec.updates.tryOnCopy': { label: 'Test updates on a copy first' },
   'spec.updates.window.start': { label: 'Update window start' },
   'spec.updates.window.end': { label: 'Update window end' },
   'spec.data': { label: 'Data during updates' },

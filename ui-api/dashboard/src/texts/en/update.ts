@@ -15,6 +15,7 @@ export const update = {
   isPutBack: 'is being rolled back',
   phases: {
     Pulling: 'Downloading',
+    Trying: 'Testing on a copy',
     Checking: 'Checking',
     Stopping: 'Stopping',
     Snapshotting: 'Taking snapshot',
@@ -32,6 +33,19 @@ export const update = {
     asksMore: 'This update requests new permissions, so you need to review it.',
     automatic: (start: string) => `It will be installed automatically after ${start}.`,
     afterMinimumAge: (time: string) => `The next automatic update is on ${time}, after the waiting period.`,
+  },
+  trial: {
+    request: 'Test on a copy first',
+    requestHint:
+      'The app keeps running. You can open the copy, which has no internet or LAN access, before you decide.',
+    start: 'Start trial',
+    finished: 'Trial finished',
+    passed: 'The new version works on a copy of the app’s data. Changes that you make in the copy are discarded.',
+    decide: 'Hearth cancels the update unless you install it within 24 hours of the trial.',
+    open: 'Open the copy',
+    install: 'Install update',
+    automatic: 'Test updates on a copy first',
+    automaticHint: 'A version that fails on a copy of the app’s data is put on hold without downtime.',
   },
   outcome: {
     updated: (version: Version) => `Updated to ${versionOr(version, 'a newer build')}`,

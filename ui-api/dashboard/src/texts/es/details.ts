@@ -171,6 +171,8 @@ export const details: Translation['details'] = {
     requests: {
       'hearth.dev/pull-requested-at': 'pidió una actualización',
       'hearth.dev/retry-requested-at': 'reintentó una actualización',
+      'hearth.dev/trial-requested-at': 'solicitó la prueba de una actualización',
+      'hearth.dev/trial-accepted': 'aceptó la prueba de una actualización',
       'hearth.dev/migration-requested-at': 'aprobó una migración de base de datos',
       'hearth.dev/rollback': 'pidió una versión anterior',
       'hearth.dev/check-requested-at': 'buscó una actualización',

@@ -113,6 +113,7 @@ export const form: Translation['form'] = {
     'spec.updates': { label: 'Actualizaciones automáticas' },
     'spec.updates.policy': { label: 'Actualizaciones automáticas' },
     'spec.updates.minimumAgeDays': { label: 'Periodo de espera (días)' },
+    'spec.updates.tryOnCopy': { label: 'Probar primero las actualizaciones en una copia' },
     'spec.updates.window.start': { label: 'No actualizar antes de las' },
     'spec.updates.window.end': { label: 'No actualizar después de las' },
     'spec.data': { label: 'Datos al actualizar' },

@@ -13,6 +13,7 @@ export const update: Translation['update'] = {
   isPutBack: 'se está revirtiendo',
   phases: {
     Pulling: 'Descargando',
+    Trying: 'Probando en una copia',
     Checking: 'Comprobando',
     Stopping: 'Deteniendo',
     Snapshotting: 'Creando instantánea',
@@ -30,6 +31,21 @@ export const update: Translation['update'] = {
     asksMore: 'Esta actualización pide permisos nuevos, así que debes revisarla.',
     automatic: (start) => `Se instalará automáticamente a partir de las ${start}.`,
     afterMinimumAge: (time) => `La próxima actualización automática será el ${time}, tras el periodo de espera.`,
+  },
+  trial: {
+    request: 'Probar primero en una copia',
+    requestHint:
+      'La app sigue funcionando. Antes de decidir puedes abrir la copia, que no tiene acceso a internet ni a la LAN.',
+    start: 'Iniciar prueba',
+    finished: 'Prueba terminada',
+    passed:
+      'La nueva versión funciona en una copia de los datos de la app. Los cambios que hagas en la copia se descartan.',
+    decide: 'Hearth cancela la actualización si no la instalas en las 24 horas siguientes a la prueba.',
+    open: 'Abrir la copia',
+    install: 'Instalar actualización',
+    automatic: 'Probar primero las actualizaciones en una copia',
+    automaticHint:
+      'Una versión que falla en una copia de los datos de la app queda retenida sin interrumpir el servicio.',
   },
   outcome: {
     updated: (version) => `Actualizada a ${versionOr(version, NEWER)}`,

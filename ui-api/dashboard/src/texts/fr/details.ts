@@ -172,6 +172,8 @@ export const details: Translation['details'] = {
     requests: {
       'hearth.dev/pull-requested-at': 'a demandé une mise à jour',
       'hearth.dev/retry-requested-at': 'a réessayé une mise à jour',
+      'hearth.dev/trial-requested-at': 'a demandé le test d’une mise à jour',
+      'hearth.dev/trial-accepted': 'a accepté le test d’une mise à jour',
       'hearth.dev/migration-requested-at': 'a autorisé une migration de base de données',
       'hearth.dev/rollback': 'a demandé une version précédente',
       'hearth.dev/check-requested-at': 'a cherché une mise à jour',

@@ -117,6 +117,7 @@ export const form: Translation['form'] = {
     'spec.updates': { label: 'Mises à jour automatiques' },
     'spec.updates.policy': { label: 'Mises à jour automatiques' },
     'spec.updates.minimumAgeDays': { label: 'Délai d’attente (jours)' },
+    'spec.updates.tryOnCopy': { label: 'Tester d’abord les mises à jour sur une copie' },
     'spec.updates.window.start': { label: 'Pas de mise à jour avant' },
     'spec.updates.window.end': { label: 'Pas de mise à jour après' },
     'spec.data': { label: 'Données lors des mises à jour' },

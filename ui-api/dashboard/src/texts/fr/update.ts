@@ -13,6 +13,7 @@ export const update: Translation['update'] = {
   isPutBack: 'revient à sa version précédente',
   phases: {
     Pulling: 'Téléchargement',
+    Trying: 'Test sur une copie',
     Checking: 'Vérification',
     Stopping: 'Arrêt',
     Snapshotting: 'Création de l’instantané',
@@ -30,6 +31,20 @@ export const update: Translation['update'] = {
     asksMore: 'Cette mise à jour demande de nouvelles autorisations : vous devez la vérifier.',
     automatic: (start) => `Installation automatique à partir de ${start}.`,
     afterMinimumAge: (time) => `La prochaine mise à jour automatique aura lieu le ${time}, après le délai d’attente.`,
+  },
+  trial: {
+    request: 'Tester d’abord sur une copie',
+    requestHint:
+      'L’application continue de fonctionner. Avant de décider, vous pouvez ouvrir la copie, qui n’a accès ni à Internet ni au LAN.',
+    start: 'Lancer le test',
+    finished: 'Test terminé',
+    passed:
+      'La nouvelle version fonctionne sur une copie des données. Les modifications faites dans la copie sont abandonnées.',
+    decide: 'Hearth annule la mise à jour si vous ne l’installez pas dans les 24 heures qui suivent le test.',
+    open: 'Ouvrir la copie',
+    install: 'Installer la mise à jour',
+    automatic: 'Tester d’abord les mises à jour sur une copie',
+    automaticHint: 'Une version qui échoue sur une copie des données est mise en attente sans interruption de service.',
   },
   outcome: {
     updated: (version) => `Mise à jour vers ${versionOr(version, NEWER)} réussie`,

@@ -8,7 +8,7 @@ use hearth_kinds::revision::RevisionImage;
 use hearth_kinds::{App, Power, Revision};
 use hearth_meta::labels::{
     DECLARED_IN, MIGRATION_REQUESTED_AT, PACKAGE_VERSION, PULL_REQUESTED_AT, RECONCILE_REQUESTED_AT,
-    RETRY_REQUESTED_AT,
+    RETRY_REQUESTED_AT, TRIAL_REQUESTED_AT,
 };
 use hearth_meta::{Problem, Text, Timestamp, text};
 use kube::ResourceExt;
@@ -131,6 +131,7 @@ impl Update<'_> {
             (RECONCILE_REQUESTED_AT, self.reads_folder()),
             (RETRY_REQUESTED_AT, plan.is_retry),
             (MIGRATION_REQUESTED_AT, self.options.migrate),
+            (TRIAL_REQUESTED_AT, self.options.try_on_copy),
         ];
         let needed = requests.into_iter().filter(|(_, is_needed)| *is_needed);
         needed.map(|(name, _)| (name.to_owned(), now.to_string())).collect()
@@ -191,6 +192,12 @@ impl Update<'_> {
         }
         if self.stays_undone() {
             notes.push(text!(UndoneStaysHeld, "The version that was rolled back is still held back."));
+        }
+        if self.options.try_on_copy && plan.is_update() {
+            notes.push(text!(
+                TriedOnCopyFirst,
+                "The new version will run on a copy of the app's data first. The app is updated only after you confirm."
+            ));
         }
         if self.target.spec.state == Power::Stopped && plan.is_update() {
             notes.push(text!(

@@ -119,7 +119,9 @@ pub(crate) fn is_busy(app: &App, now: Timestamp) -> bool {
         let patience = if update.phase == UpdatePhase::Pulling { PULL_PATIENCE } else { UPDATE_PATIENCE };
         // The update of a stopped app rests until a user starts it.
         let is_resting = app.spec.state != Power::Running && update.phase == UpdatePhase::Starting;
-        return !is_resting && is_within(patience, update.started_at.0);
+        let awaits_decision =
+            update.trial.as_ref().is_some_and(|trial| trial.awaits_decision_since.is_some());
+        return !is_resting && !awaits_decision && is_within(patience, update.started_at.0);
     }
     let answered = app.status.as_ref().and_then(|status| status.observed_requests.get(PULL_REQUESTED_AT));
     answered != app.annotations().get(PULL_REQUESTED_AT)

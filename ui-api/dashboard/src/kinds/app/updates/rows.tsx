@@ -16,6 +16,7 @@ import { describeMessage } from '../parts';
 import { appName } from '../status';
 import { RollbackButton, UpdateButton } from './buttons';
 import { canUndo, describeOffer, describeOutcome, hasOffer, updateProgress } from './status';
+import { TrialDecision } from './trial';
 import './updates.css';
 
 const texts = t.update;
@@ -54,6 +55,12 @@ export function ProgressRow(props: AppRowProps) {
   if (!progress) return null;
   const { summary, message } = props.app.status ?? {};
   const cancel = progress.canCancel && <RollbackButton app={props.app} label={texts.cancel} />;
+  if (props.app.status?.update?.trial?.awaitsDecisionSince)
+    return (
+      <Row {...props} icon={<Mark name="wait" />} title={progress.short} actions={cancel}>
+        <TrialDecision app={props.app} />
+      </Row>
+    );
   const obstacle =
     summary !== 'Progressing' && summary !== 'Ready' && message && describeMessage(message, props.app.metadata.name);
   return (

@@ -12,6 +12,7 @@ const { policy, classes, page } = t.update;
 const POLICY = ['spec', 'updates', 'policy'];
 const WINDOW = ['spec', 'updates', 'window'];
 const MINIMUM_AGE = ['spec', 'updates', 'minimumAgeDays'];
+const TRY_ON_COPY = ['spec', 'updates', 'tryOnCopy'];
 const DATA = ['spec', 'data'];
 
 export default function UpdateSettings({ app, form }: { app: App; form: Form }) {
@@ -31,6 +32,14 @@ export default function UpdateSettings({ app, form }: { app: App; form: Form }) 
         </FocusTarget>
       )}
       {isAutomatic && <MinimumAgeField form={form} />}
+      {isAutomatic && (
+        <Tick
+          label={t.update.trial.automatic}
+          hint={t.update.trial.automaticHint}
+          checked={form.get(TRY_ON_COPY) !== false}
+          onChange={(isOn) => form.set(TRY_ON_COPY, isOn)}
+        />
+      )}
       <DataClasses directories={app.status?.data ?? []} form={form} />
       <FocusTarget name="registry">
         <RegistryAccounts app={app} form={form} />

@@ -15,6 +15,7 @@ const DAY = 86_400_000;
 /** How much is done when a phase begins. Phases are not numbered, because most updates skip some. */
 const DONE: Record<Step, number> = {
   Pulling: 0.05,
+  Trying: 0.25,
   Checking: 0.3,
   Stopping: 0.4,
   Snapshotting: 0.5,
@@ -43,7 +44,7 @@ export function updateProgress({ metadata, spec, status }: App) {
   return {
     title: isBackwards ? texts.puttingBack : texts.updating,
     sentence: isBackwards ? texts.isPutBack : texts.isUpdated,
-    short: texts.phases[update.phase],
+    short: update.trial?.awaitsDecisionSince ? texts.trial.finished : texts.phases[update.phase],
     detail: of > 0 ? t.app.amount(bytes(done), bytes(of)) : undefined,
     canCancel: !isBackwards,
     hint: isRecovery ? texts.recovering : joined(deadline, texts.continues),

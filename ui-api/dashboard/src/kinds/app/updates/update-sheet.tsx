@@ -10,7 +10,7 @@ import { useAction } from '../../../components/use-action';
 import { fieldName } from '../../../lib/field-name';
 import { t } from '../../../texts/texts';
 import { Button } from '../../../ui/button';
-import { Choice } from '../../../ui/field';
+import { Choice, Tick } from '../../../ui/field';
 import { Sheet } from '../../../ui/sheet';
 import { Empty, Failure, Loading } from '../../../ui/states';
 import { ComposeInput } from '../compose-input';
@@ -87,6 +87,12 @@ function Plan({ app, file, onClose }: UpdateSheetProps & { file?: PlanRequest })
         answers={decisions.answers}
         onChange={(answers) => decide({ answers })}
       />
+      <Tick
+        label={t.update.trial.request}
+        hint={t.update.trial.requestHint}
+        checked={decisions.tryOnCopy}
+        onChange={(tryOnCopy) => decide({ tryOnCopy })}
+      />
       <Notes notes={notes} />
       <ConversionNotes notes={conversionNotes} />
       {plan && plan.differences.length > 0 && (
@@ -99,7 +105,7 @@ function Plan({ app, file, onClose }: UpdateSheetProps & { file?: PlanRequest })
       <div className="sheet-foot">
         <p className="small soft">{obstacle || texts.away}</p>
         <Button look="main" unavailable={unavailable} onClick={() => action.run()}>
-          {t.update.action(appName(app))}
+          {decisions.tryOnCopy ? t.update.trial.start : t.update.action(appName(app))}
         </Button>
       </div>
     </>

@@ -8,7 +8,7 @@ import { requestUpdate, type UpdatePlan, type UpdateRequest } from '../../../api
 import { sortNotes } from '../conversion-notes';
 import { planNewFile } from './new-file';
 
-export type Decisions = Required<Pick<UpdateRequest, 'answers' | 'grants' | 'migrate'>>;
+export type Decisions = Required<Pick<UpdateRequest, 'answers' | 'grants' | 'migrate' | 'tryOnCopy'>>;
 
 interface Proposal extends Pick<UpdatePlan, 'questions' | 'notes' | 'problems'> {
   conversionNotes: string[];
@@ -30,11 +30,12 @@ async function propose(app: App, request: UpdateRequest): Promise<Required<Propo
   return propose(app, { ...request, grants: { ...refused, ...request.grants } });
 }
 
-async function proposeFile(app: App, file: PlanRequest, { answers, migrate }: Decisions): Promise<Proposal> {
+async function proposeFile(app: App, file: PlanRequest, decisions: Decisions): Promise<Proposal> {
+  const { answers, migrate, tryOnCopy } = decisions;
   const converted = await planNewFile(app, { ...file, answers });
   const ofFile = sortNotes(converted);
   if (converted.problems.length > 0) return { ...converted, ...ofFile };
-  const update = await propose(app, { spec: converted.app.spec, migrate });
+  const update = await propose(app, { spec: converted.app.spec, migrate, tryOnCopy });
   // The app is written last, so that an interrupted request can be repeated.
   const apply = async () => {
     for (const secret of converted.secrets) await saveSecret(secret);
@@ -47,7 +48,7 @@ async function proposeFile(app: App, file: PlanRequest, { answers, migrate }: De
 
 /** The plan of an update to the newest version or to a file. It follows the user's decisions. */
 export function usePlan(app: App, file?: PlanRequest) {
-  const [decisions, setDecisions] = useState<Decisions>({ answers: {}, grants: {}, migrate: false });
+  const [decisions, setDecisions] = useState<Decisions>({ answers: {}, grants: {}, migrate: false, tryOnCopy: false });
   const [settled] = useDebouncedValue(decisions, 300);
   const { metadata, status } = app;
   const { data, error, isFetching, refetch } = useQuery({

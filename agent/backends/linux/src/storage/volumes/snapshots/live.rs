@@ -54,7 +54,8 @@ impl Disk {
             || survey().into_iter().map(|found| found.map(|(_, hash)| hash)).collect::<Option<Vec<u64>>>();
         for _ in 0..MAX_PASSES {
             let before = fingerprints();
-            let result = self.update_copy((into, PASSES_DIR), &source.instance, &paths, Writers::Running, job)?;
+            let result =
+                self.update_copy((into, PASSES_DIR), &source.instance, &paths, Writers::Running, job)?;
             if result == CopyResult::NoRoom {
                 let sizes = survey().into_iter().flatten().map(|(size, _)| size);
                 return Ok(Creation::NoSpace(estimate(into, sizes, 1, false)?));

@@ -1,0 +1,231 @@
+//! An update is tried on a copy of the app's data first. Each start of a version appends its tag to the file `starts`,
+//! so the data shows which versions ran on it.
+
+use std::time::Duration;
+
+use hearth_backends::volumes::DataDir;
+use hearth_engine::Query;
+use hearth_fake::Behaviour;
+use hearth_meta::labels::{PULL_REQUESTED_AT, ROLLBACK, TRIAL_ACCEPTED, TRIAL_OF, TRIAL_REQUESTED_AT};
+use hearth_simulation::SimulationError;
+use hearth_simulation::crash::{self, Change, CrashPoint};
+use hearth_simulation::invariants::all_containers;
+use hearth_simulation::settle::key;
+use serde_json::{Value, json};
+
+use super::PAUSE;
+use crate::manifests::{app, with};
+use crate::simulation::Simulation;
+
+type World = hearth_simulation::Simulation;
+
+const OLD: &str = "1";
+const NEW: &str = "2";
+const BROKEN: &str = "3";
+
+fn image(tag: &str) -> String {
+    format!("registry.home/web:{tag}")
+}
+
+fn notes(tag: &str, annotations: &Value) -> Value {
+    let health = json!({ "test": ["CMD", "check"], "interval": "2s", "retries": 1 });
+    let volumes = ["./data:/data", "./photos:/photos"];
+    let web = json!({ "image": image(tag), "expose": ["8080"], "volumes": volumes, "healthcheck": health });
+    let spec = json!({
+        "healthDeadlineSeconds": 20,
+        "data": [{ "path": "./photos", "class": "Files" }],
+        "neededFiles": ["./photos/marker"],
+        "permissions": { "ports": [{ "name": "ssh", "hostPort": 2222, "containerPort": 22 }] },
+    });
+    let mut notes = with(app("notes", &json!({ "web": web })), &spec);
+    notes["metadata"]["annotations"] = annotations.clone();
+    notes
+}
+
+fn automatic(tag: &str) -> Value {
+    notes(tag, &json!({ PULL_REQUESTED_AT: "auto:tonight" }))
+}
+
+fn installed() -> Simulation {
+    let mut simulation = Simulation::new(31);
+    simulation.start();
+    for tag in [OLD, NEW, BROKEN] {
+        simulation.machine.write_on_start(&image(tag), "starts", tag);
+    }
+    simulation.machine.set_behaviour(&image(BROKEN), Behaviour::Unhealthy);
+    simulation.apply(&notes(OLD, &json!({})));
+    simulation.settle();
+    simulation
+}
+
+fn stored(world: &World) -> Value {
+    world.store().get(&key("App", "notes")).unwrap().to_value()
+}
+
+fn update(world: &World) -> Value {
+    stored(world)["status"]["update"].take()
+}
+
+fn directory(app: &Value, path: &str) -> DataDir {
+    DataDir { instance: app["metadata"]["uid"].as_str().unwrap().to_owned(), path: path.to_owned() }
+}
+
+fn starts(world: &World, app: &Value) -> String {
+    world.machine.read_data(&directory(app, "data")).remove("starts").unwrap_or_default()
+}
+
+fn copies(world: &World) -> Vec<Value> {
+    let apps = world.store().list(&Query::of_kind("App")).items;
+    apps.iter()
+        .map(|app| app.to_value())
+        .filter(|app| app["metadata"]["labels"][TRIAL_OF].is_string())
+        .collect()
+}
+
+fn wait_until(world: &mut World, is_reached: impl Fn(&World) -> bool) {
+    for _ in 0..80 {
+        if is_reached(world) {
+            return;
+        }
+        world.wait(PAUSE).unwrap();
+    }
+    panic!("the trial did not get that far\n{}", world.describe_objects());
+}
+
+/// Waits until the update has ended and no copy is left.
+fn finish(world: &mut World) -> Value {
+    wait_until(world, |world| update(world)["finishedAt"].is_string() && copies(world).is_empty());
+    assert!(all_containers(&world.machine).iter().all(|container| !container.name.contains("trial")));
+    update(world)
+}
+
+/// Requests a trial, and returns the copy once the trial waits for a decision.
+fn try_manually(simulation: &mut Simulation) -> Value {
+    simulation.apply(&notes(NEW, &json!({ TRIAL_REQUESTED_AT: "now" })));
+    wait_until(simulation, |world| update(world)["trial"]["awaitsDecisionSince"].is_string());
+    simulation.wait(PAUSE).unwrap();
+    copies(simulation).pop().unwrap()
+}
+
+fn expect_held_without_downtime(world: &mut World) {
+    let update = finish(world);
+    assert_eq!([&update["phase"], &update["trial"]["phase"]], ["Aborted", "Failed"], "{update}");
+    assert!(update["held"] == true && update["downtimeSeconds"].is_null(), "{update}");
+    assert_eq!(
+        starts(world, &stored(world)),
+        OLD,
+        "the app was restarted, or the new version ran on its data"
+    );
+}
+
+#[test]
+fn broken_update_is_held_without_downtime() {
+    let mut simulation = installed();
+    simulation.apply(&automatic(BROKEN));
+    expect_held_without_downtime(&mut simulation);
+}
+
+#[test]
+fn good_update_is_installed_after_its_trial() {
+    let mut simulation = installed();
+    simulation.apply(&automatic(NEW));
+    let update = finish(&mut simulation);
+    assert_eq!([&update["phase"], &update["trial"]["phase"]], ["Succeeded", "Passed"], "{update}");
+}
+
+#[test]
+fn update_continues_if_old_version_fails_on_copy_too() {
+    let mut simulation = installed();
+    simulation.machine.set_behaviour(&image(OLD), Behaviour::Unhealthy);
+    simulation.apply(&automatic(BROKEN));
+    wait_until(&mut simulation, |world| update(world)["snapshot"].is_string());
+    let update = update(&simulation);
+    assert_eq!(update["trial"]["phase"], "Inconclusive", "{update}");
+    assert!(update["warnings"].to_string().contains("could not be tested on a copy"), "{update}");
+}
+
+#[test]
+fn trial_can_be_turned_off() {
+    let mut simulation = installed();
+    simulation.apply(&with(automatic(NEW), &json!({ "updates": { "tryOnCopy": false } })));
+    let update = finish(&mut simulation);
+    assert!(update["phase"] == "Succeeded" && update["trial"].is_null(), "{update}");
+}
+
+#[test]
+fn requested_trial_is_isolated_and_waits_for_decision() {
+    let mut simulation = installed();
+    for file in ["marker", "holiday.jpg"] {
+        simulation.machine.write_data(&directory(&stored(&simulation), "photos"), file, "content");
+    }
+    let copy = try_manually(&mut simulation);
+    assert_eq!(copy["spec"]["permissions"], json!({ "internet": false }));
+    assert_eq!(copy["spec"]["access"], json!({ "who": "People" }));
+    assert_eq!([starts(&simulation, &stored(&simulation)), starts(&simulation, &copy)], ["1", "12"]);
+    let photos = simulation.machine.read_data(&directory(&copy, "photos"));
+    assert!(photos.contains_key("marker") && !photos.contains_key("holiday.jpg"), "{photos:?}");
+    let trial = update(&simulation)["trial"].take();
+    assert!(trial["url"].is_string() && trial["url"] == copy["status"]["url"], "{trial}");
+
+    simulation.apply(&notes(NEW, &json!({ TRIAL_REQUESTED_AT: "now", TRIAL_ACCEPTED: trial["id"] })));
+    assert_eq!(finish(&mut simulation)["phase"], "Succeeded");
+    assert_eq!(starts(&simulation, &copy), "");
+}
+
+#[test]
+fn rollback_discards_requested_trial() {
+    let mut simulation = installed();
+    let revision = stored(&simulation)["status"]["revision"].take();
+    let copy = try_manually(&mut simulation);
+    simulation.apply(&notes(NEW, &json!({ TRIAL_REQUESTED_AT: "now", ROLLBACK: revision })));
+    assert_eq!(finish(&mut simulation)["held"], true);
+    assert_eq!([starts(&simulation, &stored(&simulation)), starts(&simulation, &copy)], ["1", ""]);
+}
+
+#[test]
+fn undecided_trial_ends_after_a_day() {
+    let mut simulation = installed();
+    try_manually(&mut simulation);
+    simulation.crash();
+    simulation.advance_stopped(Duration::from_hours(25));
+    simulation.start();
+    assert_eq!(finish(&mut simulation)["phase"], "Aborted");
+}
+
+#[test]
+fn copy_is_deleted_with_its_app() {
+    let mut simulation = installed();
+    let copy = try_manually(&mut simulation);
+    simulation.delete("App", "notes");
+    wait_until(&mut simulation, |world| copies(world).is_empty());
+    assert_eq!(starts(&simulation, &copy), "");
+}
+
+/// Kills the server after one in `stride` durable changes of a trial that fails.
+fn kill_during_trial(stride: u64) {
+    let (mut base, change, mut count) = (installed(), Change::apply(automatic(BROKEN)), 0_u64);
+    let recover = |CrashPoint { simulation, was_answered, .. }: &mut CrashPoint| {
+        simulation.start()?;
+        if !*was_answered {
+            change.complete(simulation)?;
+        }
+        expect_held_without_downtime(simulation);
+        Ok::<_, SimulationError>(())
+    };
+    let crashes = crash::for_each_crash(&mut base, &change, |mut crash| {
+        count += 1;
+        if count.is_multiple_of(stride) { recover(&mut crash) } else { Ok(()) }
+    });
+    assert!(crashes.unwrap() >= super::MIN_CRASHES);
+}
+
+#[test]
+fn trial_survives_sample_of_kills() {
+    kill_during_trial(19);
+}
+
+#[test]
+#[ignore = "long"]
+fn long_trial_survives_kill_after_every_change() {
+    kill_during_trial(1);
+}
