@@ -243,6 +243,8 @@ pub enum FreezeFailure {
     Interrupted,
     /// A shared database was not dumped, for example because the frozen app holds a lock.
     DumpFailed,
+    /// Each attempt caught the app in the middle of rewriting a file.
+    Rewriting,
 }
 
 /// Marks the copy of a stopped or frozen app as that of one moment.

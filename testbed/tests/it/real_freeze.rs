@@ -125,6 +125,18 @@ async fn mapped_write_without_timestamp_is_in_the_copy() {
     fixture.run("check_mapped_write_was_copied");
 }
 
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn freeze_during_a_rewrite_is_repeated() {
+    let fixture = Fixture::new("true").await;
+    fixture.run("rewrite_file");
+    for _ in 0..3 {
+        assert_eq!(fixture.freeze(false).await, None);
+        fixture.run("check_rewritten_file_is_whole");
+    }
+    fixture.run("close_files");
+}
+
 /// A hostile server can choose the labels of an image, but not the name of somebody else's container.
 #[tokio::test]
 #[ignore = "needs the real machine"]

@@ -98,10 +98,23 @@ with open(sys.argv[1] + "/mapped", "r+b") as file: mapping = mmap.mmap(file.file
 os.closerange(3, 100)
 files = [open(sys.argv[1] + "/opened", "r+b"), open(sys.argv[1] + "/read", "rb")]
 print(os.getpid(), flush=True)
-time.sleep(300)' "$DATA/rows" "$(dirname "$(cat control)")" >holder 2>holder.log &
+time.sleep(300)' "$DATA/rows" "$(dirname "$(cat control)")" >>holder 2>>holder.log &
     await test -s holder
 }
 close_files() { kill "$(cat holder)" && await test ! -e "/proc/$(cat holder)/fd/0"; }
+
+# A process in the app's cgroup overwrites a file, which is empty for half of the time. It also keeps a lock file open.
+rewrite_file() {
+    python3 -c 'import os, sys, time
+with open(sys.argv[2] + "/cgroup.procs", "w") as procs: procs.write(str(os.getpid()))
+lock = open(sys.argv[1] + "/lock", "w")
+for _ in range(100):
+    with open(sys.argv[1] + "/settings", "w") as file: time.sleep(0.6); file.write("whole")
+    if not _: print(os.getpid(), flush=True)
+    time.sleep(0.6)' "$DATA/rows" "$(dirname "$(cat control)")" >>holder 2>>holder.log &
+    await test -s holder
+}
+check_rewritten_file_is_whole() { [ "$(cat "$COPY/data/rows/settings")" = whole ]; }
 
 # A file that is copied again loses the mark.
 mark_copies() {

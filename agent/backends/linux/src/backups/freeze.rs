@@ -6,6 +6,7 @@
 //!
 //! - `guard` is the separate process that freezes the cgroups, and thaws them in time even if this process dies.
 //! - `cgroup` finds a container's cgroup and the files that its processes have open for writing.
+//! - `rewrites` detects a freeze in the middle of a file's rewrite, which is then repeated.
 //! - `dump` coordinates with the jobs that dump shared databases.
 //!
 //! The copy is sealed only if nobody thawed the app, and none of its containers started or stopped.
@@ -30,15 +31,19 @@ use crate::storage::volumes::snapshots::{CopyResult, OpenFiles, Writers};
 mod cgroup;
 mod dump;
 mod guard;
+mod rewrites;
 
 use cgroup::Cgroup;
 use dump::Dump;
 use guard::Guard;
+use rewrites::Rewrites;
 
 /// A process that waits for a busy disk freezes only when its system call returns.
 const SETTLING_TIME: Duration = Duration::from_secs(5);
 /// With cgroup v1, freezing can get stuck while a health check starts. Thawing and freezing again resolves that.
 const ATTEMPTS: usize = 3;
+/// How many freezes may catch the app rewriting a file. Each of them ends before anything is copied.
+const REWRITE_ATTEMPTS: usize = 10;
 
 #[derive(Clone)]
 pub(super) struct Freezer {
@@ -145,8 +150,10 @@ impl AppCopy<'_> {
         for dump in self.dump_jobs {
             dumps.push(Dump::wait_until_ready(disk.open_marked(self.instance, &dump.path)?, self.job)?);
         }
+        let mut rewrites = Rewrites::begin();
+        rewrites.wait(&cgroups, self.job)?;
         self.pass(live)?;
-        let copied = self.copy_frozen(&cgroups, &dumps);
+        let copied = self.copy_between_rewrites(&cgroups, &dumps, rewrites);
         // A container that was removed after it had exited has written nothing.
         let after = self.list_runs()?;
         let is_undisturbed = after.iter().all(|(id, run)| runs.get(id) == Some(run))
@@ -161,13 +168,23 @@ impl AppCopy<'_> {
         Ok(disk.seal_backup_copy(self.instance, seal)?)
     }
 
-    fn copy_frozen(&mut self, cgroups: &[Cgroup], dumps: &[Dump]) -> Result<(), Unsealed> {
+    fn copy_between_rewrites(&mut self, cgroups: &[Cgroup], dumps: &[Dump], mut rewrites: Rewrites) -> Result<(), Unsealed> {
+        for _ in 0..REWRITE_ATTEMPTS {
+            match self.copy_frozen(cgroups, dumps, &rewrites) {
+                Err(Unsealed::Failure(FreezeFailure::Rewriting)) => rewrites.wait(cgroups, self.job)?,
+                result => return result,
+            }
+        }
+        Err(FreezeFailure::Rewriting.into())
+    }
+
+    fn copy_frozen(&mut self, cgroups: &[Cgroup], dumps: &[Dump], rewrites: &Rewrites) -> Result<(), Unsealed> {
         for _ in 0..ATTEMPTS {
             let limit = FREEZE_LIMIT.saturating_sub(self.frozen_for);
             let mut guard = Guard::start(cgroups, &self.freezer.record, limit)?;
             let started_at = Instant::now();
             let is_frozen = guard.freeze(SETTLING_TIME)?;
-            let copied = is_frozen.then(|| self.final_pass(cgroups, dumps, started_at + limit));
+            let copied = is_frozen.then(|| self.final_pass(cgroups, dumps, rewrites, started_at + limit));
             let has_stayed_frozen = guard.has_stayed_frozen();
             drop(guard);
             let elapsed = started_at.elapsed();
@@ -183,7 +200,11 @@ impl AppCopy<'_> {
         Err(FreezeFailure::TimedOut.into())
     }
 
-    fn final_pass(&self, cgroups: &[Cgroup], dumps: &[Dump], deadline: Instant) -> Result<(), Unsealed> {
+    fn final_pass(&self, cgroups: &[Cgroup], dumps: &[Dump], rewrites: &Rewrites, deadline: Instant) -> Result<(), Unsealed> {
+        // This comes first, because a dump can begin only once.
+        if rewrites.any(cgroups)? {
+            return Err(FreezeFailure::Rewriting.into());
+        }
         dumps.iter().try_for_each(Dump::begin)?;
         let except = Vec::from_iter(self.dump_jobs.iter().map(|dump| dump.path.clone()));
         self.pass(Writers::Frozen { list_open_files: &|| list_open_files(cgroups), except: &except })?;

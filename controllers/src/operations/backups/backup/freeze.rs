@@ -154,6 +154,7 @@ fn describe(failure: FreezeFailure) -> Text {
         FreezeFailure::Interrupted => {
             text!(FreezeInterrupted, "one of its containers was thawed, started or stopped during the copy")
         }
+        FreezeFailure::Rewriting => text!(FreezeRewriting, "it was rewriting a file during every attempt"),
         FreezeFailure::DumpFailed => {
             text!(
                 FreezeDumpFailed,

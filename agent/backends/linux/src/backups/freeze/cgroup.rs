@@ -42,13 +42,31 @@ impl Cgroup {
 
     /// Adds the files that the cgroup's processes have open or mapped for writing.
     pub(super) fn add_open_files(&self, files: &mut OpenFiles) -> io::Result<()> {
+        self.visit_processes(|pid| add_files_of_process(pid, files))
+    }
+
+    /// Calls `visit` with each link in `/proc/PID/fd` of the cgroup's processes.
+    pub(super) fn visit_descriptors(&self, mut visit: impl FnMut(&Path) -> io::Result<()>) -> io::Result<()> {
+        self.visit_processes(|pid| {
+            // A main thread that has exited shows no files.
+            for thread in list(&Path::new("/proc").join(pid).join("task"))? {
+                let links = list(&Path::new("/proc").join(thread.file_name().unwrap_or_default()).join("fd"))?;
+                if !links.is_empty() {
+                    return links.iter().try_for_each(|link| visit(link.as_path()));
+                }
+            }
+            Ok(())
+        })
+    }
+
+    fn visit_processes(&self, mut visit: impl FnMut(&str) -> io::Result<()>) -> io::Result<()> {
         let mut directories = vec![self.directory.clone()];
         while let Some(directory) = directories.pop() {
             directories.extend(list(&directory)?.into_iter().filter(|path| path.is_dir()));
             let processes = unless_gone(std::fs::read_to_string(directory.join("cgroup.procs")))?;
             for pid in processes.unwrap_or_default().lines() {
                 // The kernel denies access to a process that has just exited. A second attempt finds it gone.
-                add_files_of_process(pid, files).or_else(|_| add_files_of_process(pid, files))?;
+                visit(pid).or_else(|_| visit(pid))?;
             }
         }
         Ok(())
@@ -144,7 +162,7 @@ fn list(directory: &Path) -> io::Result<Vec<PathBuf>> {
 }
 
 /// Processes exit and close files while the app runs.
-fn unless_gone<T>(result: io::Result<T>) -> io::Result<Option<T>> {
+pub(super) fn unless_gone<T>(result: io::Result<T>) -> io::Result<Option<T>> {
     let no_such_process = Some(rustix::io::Errno::SRCH.raw_os_error());
     match result {
         Err(error) if error.kind() == ErrorKind::NotFound || error.raw_os_error() == no_such_process => {
