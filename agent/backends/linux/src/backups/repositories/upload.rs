@@ -144,8 +144,9 @@ impl Machine {
 
     /// Uninstalling or moving an app removes its copy. restic would take the missing files for ones that the app deleted.
     fn has_lost_copy(&self, source: &Source, backup: &str) -> bool {
-        let Source::SealedApp { instance, .. } = source else { return false };
-        !matches!(self.volumes.disk.open_sealed_copy(instance, backup), Ok(Some(_)))
+        let Source::SealedApp { instance, sealed_for, .. } = source else { return false };
+        let copy = self.volumes.disk.open_sealed_copy(instance, sealed_for.as_deref().unwrap_or(backup));
+        !matches!(copy, Ok(Some(_)))
     }
 
     /// Adds what only root may read. It is outside `data/`, which is all that callers can list or restore.
