@@ -2,9 +2,8 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: pi-hole }
 spec:
-  version: 2026.07.2-2
+  version: 2026.07.2
   follow: "*.*.*"
-  releaseNotes: Backups no longer restart Pi-hole.
   title: Pi-hole
   summary: Network-wide ad blocking
   description: |
@@ -34,7 +33,6 @@ spec:
     note: >-
       Pi-hole blocks nothing until you set your router's DNS server to this server's IP address. If the sign-in page
       doesn't open, add /admin to the URL.
-  backup: { mode: Freeze }
   data:
     - { path: ./config, class: State }
   translations:

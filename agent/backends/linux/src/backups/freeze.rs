@@ -168,7 +168,12 @@ impl AppCopy<'_> {
         Ok(disk.seal_backup_copy(self.instance, seal)?)
     }
 
-    fn copy_between_rewrites(&mut self, cgroups: &[Cgroup], dumps: &[Dump], mut rewrites: Rewrites) -> Result<(), Unsealed> {
+    fn copy_between_rewrites(
+        &mut self,
+        cgroups: &[Cgroup],
+        dumps: &[Dump],
+        mut rewrites: Rewrites,
+    ) -> Result<(), Unsealed> {
         for _ in 0..REWRITE_ATTEMPTS {
             match self.copy_frozen(cgroups, dumps, &rewrites) {
                 Err(Unsealed::Failure(FreezeFailure::Rewriting)) => rewrites.wait(cgroups, self.job)?,
@@ -178,7 +183,12 @@ impl AppCopy<'_> {
         Err(FreezeFailure::Rewriting.into())
     }
 
-    fn copy_frozen(&mut self, cgroups: &[Cgroup], dumps: &[Dump], rewrites: &Rewrites) -> Result<(), Unsealed> {
+    fn copy_frozen(
+        &mut self,
+        cgroups: &[Cgroup],
+        dumps: &[Dump],
+        rewrites: &Rewrites,
+    ) -> Result<(), Unsealed> {
         for _ in 0..ATTEMPTS {
             let limit = FREEZE_LIMIT.saturating_sub(self.frozen_for);
             let mut guard = Guard::start(cgroups, &self.freezer.record, limit)?;
@@ -200,7 +210,13 @@ impl AppCopy<'_> {
         Err(FreezeFailure::TimedOut.into())
     }
 
-    fn final_pass(&self, cgroups: &[Cgroup], dumps: &[Dump], rewrites: &Rewrites, deadline: Instant) -> Result<(), Unsealed> {
+    fn final_pass(
+        &self,
+        cgroups: &[Cgroup],
+        dumps: &[Dump],
+        rewrites: &Rewrites,
+        deadline: Instant,
+    ) -> Result<(), Unsealed> {
         // This comes first, because a dump can begin only once.
         if rewrites.any(cgroups)? {
             return Err(FreezeFailure::Rewriting.into());

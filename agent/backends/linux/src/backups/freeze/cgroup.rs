@@ -50,7 +50,8 @@ impl Cgroup {
         self.visit_processes(|pid| {
             // A main thread that has exited shows no files.
             for thread in list(&Path::new("/proc").join(pid).join("task"))? {
-                let links = list(&Path::new("/proc").join(thread.file_name().unwrap_or_default()).join("fd"))?;
+                let links =
+                    list(&Path::new("/proc").join(thread.file_name().unwrap_or_default()).join("fd"))?;
                 if !links.is_empty() {
                     return links.iter().try_for_each(|link| visit(link.as_path()));
                 }

@@ -61,7 +61,9 @@ impl Rewrites {
         for cgroup in cgroups {
             cgroup.visit_descriptors(|link| {
                 let file = unless_gone(self.identify(link))?.flatten();
-                open.extend(file.filter(|file| !self.kept_open.contains(file)).map(|file| (link.to_owned(), file)));
+                open.extend(
+                    file.filter(|file| !self.kept_open.contains(file)).map(|file| (link.to_owned(), file)),
+                );
                 Ok(())
             })?;
         }
@@ -79,13 +81,18 @@ impl Rewrites {
         // The creation time is zero on a file system that does not record it.
         let is_existing_file = FileType::from_raw_mode(stat.stx_mode.into()) == FileType::RegularFile
             && stat.stx_btime.tv_sec <= self.started_at;
-        Ok((is_existing_file && !is_appending(link)?).then_some((stat.stx_dev_major, stat.stx_dev_minor, stat.stx_ino)))
+        Ok((is_existing_file && !is_appending(link)?).then_some((
+            stat.stx_dev_major,
+            stat.stx_dev_minor,
+            stat.stx_ino,
+        )))
     }
 }
 
 fn is_appending(link: &Path) -> io::Result<bool> {
     let info = std::fs::read_to_string(link.to_string_lossy().replace("/fd/", "/fdinfo/"))?;
-    let flags = info.lines().find_map(|line| u32::from_str_radix(line.strip_prefix("flags:")?.trim(), 8).ok());
+    let flags =
+        info.lines().find_map(|line| u32::from_str_radix(line.strip_prefix("flags:")?.trim(), 8).ok());
     Ok(flags.is_some_and(|flags| flags & OFlags::APPEND.bits() != 0))
 }
 
