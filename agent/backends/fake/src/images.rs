@@ -219,7 +219,7 @@ impl Images for Machine {
                 has_health_check: image.defaults.health_check.as_ref().is_some_and(HealthCheck::is_enabled),
                 command: image.defaults.command.clone(),
                 env: image.defaults.env.clone(),
-                source: image.defaults.labels.get(SOURCE_LABEL).cloned(),
+                source: image.labels.get(SOURCE_LABEL).cloned(),
             }))
         })
         .await

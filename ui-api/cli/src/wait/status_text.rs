@@ -189,3 +189,35 @@ pub(crate) fn details(target: &Target, app: &ApiObject, now: Timestamp) -> Vec<S
     ];
     rows.into_iter().filter_map(|(name, value)| Some(format!("{name:<15}{}", value?))).collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use hearth_kinds::AppStatus;
+    use hearth_kinds::app::UpdateStatus;
+    use serde_json::{from_value, json};
+
+    use super::{deadline, next_automatic};
+
+    #[test]
+    fn next_automatic_update_is_shown_as_time_left() {
+        let status = json!({ "available": { "installAt": "2026-03-05T03:00:00Z" } });
+        let status: AppStatus = from_value(status).unwrap();
+        let at = |now: &str| next_automatic(&status, now.parse().unwrap());
+        assert_eq!(at("2026-03-03T00:00:00Z").as_deref(), Some("in 2d3h"));
+        assert_eq!(at("2026-03-05T03:10:00Z").as_deref(), Some("due now"));
+        assert_eq!(next_automatic(&AppStatus::default(), "2026-03-03T00:00:00Z".parse().unwrap()), None);
+    }
+
+    #[test]
+    fn deadline_is_shown_as_time_left() {
+        let update = json!({
+            "phase": "Starting", "trigger": "Manual", "fromRevision": "notes-1",
+            "startedAt": "2026-03-05T03:00:00Z", "deadline": "2026-03-05T03:10:00Z",
+        });
+        let update: UpdateStatus = from_value(update).unwrap();
+        let now = "2026-03-05T03:05:30Z".parse().unwrap();
+        let expected = "Hearth rolls back if the app isn't ready within 4m30s";
+        assert_eq!(deadline(&update, now).as_deref(), Some(expected));
+        assert_eq!(deadline(&UpdateStatus { deadline: None, ..update }, now), None);
+    }
+}

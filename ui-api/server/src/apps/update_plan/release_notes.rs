@@ -55,7 +55,43 @@ fn link_for(source: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::link_for;
+    use std::sync::Arc;
+
+    use hearth_api::update::{ImageChange, VersionChange};
+    use hearth_backends::containers::ImageDefaults;
+    use hearth_backends::images::SOURCE_LABEL;
+
+    use super::{find_links, link_for};
+
+    #[tokio::test]
+    async fn label_of_replaced_image_gives_the_link() {
+        let machine = hearth_fake::Machine::new(Arc::new(hearth_engine::SystemClock::start()));
+        for (image, source) in [
+            ("web:1", "https://github.com/a/web"),
+            ("worker:1", "https://github.com/a/web.git"),
+            ("cache:1", "https://github.com/a/cache"),
+            ("odd:1", "javascript:alert(1)"),
+        ] {
+            let labels = [(SOURCE_LABEL.to_owned(), source.to_owned())].into();
+            machine.add_image(image, ImageDefaults::default(), labels).unwrap();
+        }
+        let replace = |(from, to): (&str, &str)| ImageChange {
+            service: from.to_owned(),
+            from: Some(from.to_owned()),
+            to: Some(to.to_owned()),
+        };
+        // The label of `cache` says nothing about an image from another repository.
+        let changes = [
+            ("absent:1", "absent:2"),
+            ("web:1", "web:2"),
+            ("worker:1", "worker:1"),
+            ("cache:1", "fork:1"),
+            ("odd:1", "odd:2"),
+        ];
+        let change = VersionChange { images: changes.map(replace).into(), ..VersionChange::default() };
+        assert_eq!(find_links(&change, None, Some(&machine)).await, ["https://github.com/a/web/releases"]);
+        assert!(find_links(&change, None, None).await.is_empty());
+    }
 
     #[test]
     fn source_becomes_link_to_its_releases() {
