@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use hearth_engine::Clock;
 use hearth_fake::Behaviour;
+use hearth_kinds::Image;
 use hearth_meta::Timestamp;
-use hearth_meta::labels::ROLLBACK;
+use hearth_meta::labels::{RESTART_REQUESTED_AT, ROLLBACK};
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};
 
@@ -51,26 +52,58 @@ fn apps_are_updated_one_at_a_time() {
     update_in_one_night(2);
 }
 
-#[test]
-fn update_installs_latest_build_that_is_old_enough() {
-    let mut notes = page("notes", IMAGE, "Auto");
+/// Installs `notes` with the default minimum age, and publishes a build of `image` on each of three days. Returns their
+/// digests.
+fn publish_three_builds(notes: &Value, image: &str) -> (Simulation, Vec<Value>) {
+    let mut notes = notes.clone();
     notes["spec"]["updates"] = json!({ "policy": "Auto" });
     let mut simulation = installed(&[notes]);
     let mut builds = Vec::new();
     for _ in 0..3 {
-        simulation.machine.publish(IMAGE).unwrap();
+        simulation.machine.publish(image).unwrap();
         night(&mut simulation, 2);
         let status = status(&simulation, "notes");
         assert!(status["update"].is_null(), "{status}");
         assert_eq!(status["available"]["installAt"], "2026-03-05T03:00:00Z", "{status}");
         builds.push(status["available"]["images"][0]["digest"].clone());
     }
+    (simulation, builds)
+}
+
+fn digest_of(simulation: &Simulation, container: &str) -> Value {
+    simulation.store().get(&key("Container", container)).unwrap().spec()["image"]["digest"].clone()
+}
+
+#[test]
+fn update_installs_latest_build_that_is_old_enough() {
+    let mut notes = page("notes", IMAGE, "Auto");
+    let (mut simulation, builds) = publish_three_builds(&notes, IMAGE);
     for build in &builds[..2] {
-        night(&mut simulation, 5);
-        let container = simulation.store().get(&key("Container", "notes-web")).unwrap();
-        assert_eq!(&container.spec()["image"]["digest"], build, "{}", status(&simulation, "notes"));
+        night(&mut simulation, 10);
+        assert_eq!(&digest_of(&simulation, "notes-web"), build, "{}", status(&simulation, "notes"));
         assert_eq!(status(&simulation, "notes")["update"]["phase"], "Succeeded");
     }
+    let images = simulation.store().all_of::<Image>();
+    let pulled = Vec::from_iter(images.iter().filter_map(|it| it.status.as_ref()?.digest.as_deref()));
+    assert!(!pulled.contains(&builds[2].as_str().unwrap()), "the latest build was downloaded");
+
+    notes = simulation.store().get(&key("App", "notes")).unwrap().to_value();
+    let compose = notes["spec"]["compose"].as_str().unwrap().replace("30s", "20s");
+    notes["spec"]["compose"] = compose.into();
+    notes["metadata"]["annotations"][RESTART_REQUESTED_AT] = "now".into();
+    simulation.apply(&notes);
+    simulation.settle();
+    assert_eq!(digest_of(&simulation, "notes-web"), builds[1]);
+}
+
+#[test]
+fn build_that_the_registry_has_deleted_is_skipped() {
+    let (mut simulation, builds) = publish_three_builds(&page("notes", IMAGE, "Auto"), IMAGE);
+    simulation.machine.set_image_unknown(&format!("registry.home/web@{}", builds[0].as_str().unwrap()), true);
+    night(&mut simulation, 5);
+    assert!(status(&simulation, "notes")["update"].is_null(), "{}", status(&simulation, "notes"));
+    night(&mut simulation, 10);
+    assert_eq!(digest_of(&simulation, "notes-web"), builds[1], "{}", status(&simulation, "notes"));
 }
 
 #[test]

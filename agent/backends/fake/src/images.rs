@@ -292,9 +292,11 @@ impl Images for Machine {
         digest: &str,
         credentials: Option<&RegistryCredentials>,
     ) -> Result<bool, BackendError> {
+        let pinned = format!("{}@{digest}", Reference::parse(reference)?.repository);
         self.call(Op::FindNewerImage, reference, |state| {
             state.registry.check_available(reference, credentials)?;
-            Ok(!state.images.get(digest).is_some_and(|image| image.is_built))
+            let is_built = state.images.get(digest).is_some_and(|image| image.is_built);
+            Ok(!is_built && !state.registry.unknown.contains(&pinned))
         })
         .await
     }

@@ -29,7 +29,7 @@ use super::{
     data_folders, databases, freeze, hold, hooks, kept_data, local_name, repair, requests, restart, storage,
     teardown, update,
 };
-use crate::apps::image::History;
+use crate::apps::image::{History, pinned};
 use crate::support::typed::ResourceExt;
 
 /// Placeholder for the digest of an image that is not pulled yet, in a preview.
@@ -333,7 +333,9 @@ fn prepare(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<AppStep>
     let unused = children.images.iter().filter(|image| {
         let is_present = image.status.as_ref().is_some_and(|status| status.present);
         let name = image.name();
-        let is_kept = kept.iter().any(|kept| kept.reference == image.spec.reference);
+        let reference = &image.spec.reference;
+        let is_kept =
+            kept.iter().any(|it| it.reference == *reference || pinned(&it.reference, &it.digest) == *reference);
         let is_needed = is_declared(name) || is_used(name) || is_present && (is_replacing || is_kept);
         !image.is_terminating() && !is_needed
     });

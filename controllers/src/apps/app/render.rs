@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hearth_charts::admit::{AdmittedApp, DataMount, Service};
 use hearth_engine::Object;
 use hearth_engine::controller::{Desired, spec_hash};
+use hearth_kinds::app::RequestedBuilds;
 use hearth_kinds::network::Subnet;
 use hearth_kinds::revision::{RevisionChild, RevisionImage};
 use hearth_kinds::{App, DataPolicy, Image, ImageSpec, Revision, RevisionSpec, Volume, VolumeSpec};
@@ -150,7 +151,13 @@ impl<'a> Rendering<'a> {
     pub(super) fn image(&self, service: &Service, follows_requests: bool) -> Object {
         let annotations = self.app().metadata.annotations.as_ref();
         let request = annotations.and_then(|annotations| annotations.get(labels::PULL_REQUESTED_AT));
-        let pull_requested_at = request.filter(|_| follows_requests && has_moving_tag(service)).cloned();
+        // The tag may point to a build that is too new, so a requested build is pulled by its digest instead.
+        let has_requested_build = || {
+            let builds = RequestedBuilds::of(&self.app().metadata);
+            builds.iter().any(|build| build.service == service.name && build.reference == service.image)
+        };
+        let pull_requested_at =
+            request.filter(|_| follows_requests && has_moving_tag(service) && !has_requested_build()).cloned();
         let spec = ImageSpec {
             reference: service.image.clone(),
             pull_requested_at,

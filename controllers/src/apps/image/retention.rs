@@ -13,7 +13,6 @@ use std::sync::Arc;
 
 use hearth_engine::controller::{Unavailable, Watch};
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_kinds::app::RequestedBuilds;
 use hearth_kinds::revision::RevisionImage;
 use hearth_kinds::{App, Image, Revision, Snapshot};
 use hearth_meta::labels::OWNER_UID;
@@ -93,8 +92,6 @@ pub fn kept_digests(store: &Store) -> Result<BTreeSet<String>, Unavailable> {
             images: &store.read_all(&owned("Image")).map_err(Unavailable)?,
         };
         digests.extend(history.kept_images().iter().map(|image| image.digest.clone()));
-        // An automatic update may install the build that its own pull of the tag has just superseded.
-        digests.extend(RequestedBuilds::of(&app.metadata).into_iter().map(|image| image.digest));
     }
     Ok(digests)
 }

@@ -76,7 +76,7 @@ fn keeps_build(transaction: &Transaction, service: &Service) -> bool {
         .is_some_and(|digest| running.and_then(|it| it.digest.as_ref()) == Some(digest))
 }
 
-/// Returns the service with its requested new build referenced by digest, if the pull of its tag got a different build.
+/// Returns the service with its requested new build referenced by digest, if its tag names another build on this machine.
 fn requested_build(
     transaction: &Transaction,
     target: &Rendering<'_>,
@@ -84,7 +84,7 @@ fn requested_build(
     children: &Children,
 ) -> Option<Service> {
     let digest = requested_digest(transaction, service).filter(|_| !keeps_build(transaction, service))?;
-    let tagged = pulled_image(transaction, service, children.image(&target.image_name(service))?).ok()??;
+    let tagged = children.image(&target.image_name(service))?.status.as_ref()?;
     (tagged.pinned_id()? != digest)
         .then(|| Service { image: pinned(&service.image, digest), ..service.clone() })
 }
@@ -191,7 +191,8 @@ fn pulled_image<'a>(
         return Err(failure.clone());
     }
     let request = transaction.requests.get(PULL_REQUESTED_AT);
-    if let Some(request) = request.filter(|_| has_moving_tag(service) && !transaction.is_rollback()) {
+    let pulls_tag = has_moving_tag(service) && requested_digest(transaction, service).is_none();
+    if let Some(request) = request.filter(|_| pulls_tag && !transaction.is_rollback()) {
         let is_new_reference = transaction.to.pinned_image(&service.name).is_none();
         match pull_result(image, request) {
             None => return Ok(None),

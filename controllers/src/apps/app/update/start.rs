@@ -7,7 +7,7 @@
 use hearth_engine::controller::Desired;
 use hearth_kinds::App;
 use hearth_kinds::app::{RequestedBuilds, RollbackRequest, UpdatePolicy, UpdateTrigger};
-use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, PULL_REQUESTED_AT, ROLLBACK};
+use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, ROLLBACK};
 use hearth_meta::{Text, Time, text};
 
 use super::data::{newest_snapshot_of, snapshot_for_rollback, state_paths};
@@ -41,7 +41,8 @@ pub(super) fn begin(desired: &Desired<App>, observed: &AppObservation) -> Option
     };
     let mut transaction =
         Transaction { requests, ..Transaction::new(trigger, current, declared, Time(desired.now)) };
-    if transaction.requests.contains_key(PULL_REQUESTED_AT) && !transaction.is_rollback() {
+    if !transaction.requests.is_empty() && !transaction.is_rollback() {
+        // A later request without a pull needs these builds too, because the local tags still name older ones.
         transaction.builds = RequestedBuilds::of(&desired.object.metadata);
     }
     if let Some(Err(refusal)) =

@@ -31,6 +31,8 @@ pub(super) struct Offer<'a> {
     pub(super) app: &'a App,
     pub(super) baseline: &'a Baseline,
     pub(super) found: &'a AvailableUpdate,
+    /// The running builds that their tags point to again, instead of the builds that are held back.
+    pub(super) withdrawn: &'a [RevisionImage],
     pub(super) candidates: &'a [UpdateCandidate],
     pub(super) age: &'a MinimumAge<'a>,
 }
@@ -57,10 +59,7 @@ impl Offer<'_> {
         };
         let images = Vec::from_iter(self.found.images.iter().filter_map(find_build));
         if action == Action::Retry {
-            // The other tags are pulled again, in case the publisher has withdrawn the build that failed.
-            let has_moved =
-                |it: &&RevisionImage| self.found.images.iter().any(|new| new.service == it.service);
-            let builds = complete(images, self.baseline.images().iter().filter(has_moved));
+            let builds = complete(images, self.withdrawn.iter().chain(self.baseline.images()));
             return Some(Selection { action, version: None, builds });
         }
         let offered =

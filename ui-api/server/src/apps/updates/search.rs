@@ -44,6 +44,10 @@ pub(super) type Packages = OnceCell<Entries>;
 #[derive(Default)]
 pub(super) struct Search {
     images: Answer<Vec<RevisionImage>>,
+    /// The running builds that their tags point to again, instead of the builds that are held back.
+    withdrawn: Vec<RevisionImage>,
+    /// The digests of candidates that their registries have deleted.
+    deleted: Vec<String>,
     package: Answer<AvailableUpdate>,
     /// The releases in the registry that its package follows; `None` until the registry has answered.
     tags: Option<Vec<String>>,
@@ -91,6 +95,7 @@ impl Search {
                 newer.find(|it| it.service == installed.service && it.reference == installed.reference);
             candidates.extend(age.track_builds(known, installed, latest, self.images.error.is_none()));
         }
+        candidates.retain(|candidate| !self.deleted.contains(&candidate.digest));
         candidates
     }
 }
@@ -134,7 +139,7 @@ impl Updater {
         let mut found =
             AvailableUpdate { images: search.images.found.clone(), ..search.package.found.clone() };
         let decision = policy::decide(app, &baseline, &found);
-        let offer = Offer { app, baseline: &baseline, found: &found, candidates: &candidates, age: &age };
+        let offer = Offer { app, baseline: &baseline, found: &found, withdrawn: &search.withdrawn, candidates: &candidates, age: &age };
         let next = decision.clone().ok().flatten().and_then(|action| offer.find_next(action));
         if let Some((_, wait)) = &next {
             minimum_age::announce(&mut found, app, *wait, (now, &self.time_zone));
@@ -168,7 +173,12 @@ impl Updater {
         if is_due || is_requested || is_reported && inputs != search.images.inputs {
             let known = available.filter(|(_, revision)| *revision == baseline.revision);
             let known = known.map(|(found, _)| found.images).unwrap_or_default();
-            let (found, mut error) = self.find_images(app, baseline, &known).await;
+            let (tagged, mut error) = self.find_images(app, baseline, &known).await;
+            // A publisher may withdraw a bad version by moving the tag back.
+            let (withdrawn, found): (Vec<_>, Vec<_>) =
+                tagged.into_iter().partition(|image| baseline.running.contains(image));
+            search.withdrawn = withdrawn;
+            search.deleted = self.find_deleted(app, &check.candidates, &found).await;
             match self.find_tags(app, packages).await {
                 Ok(tags) => search.tags = Some(tags),
                 Err(message) => error = error.or(Some(message)),
@@ -223,9 +233,35 @@ impl Updater {
                 }
             }
         }
-        // A publisher may withdraw a bad version by moving the tag back.
-        found.retain(|image| !baseline.running.contains(image));
         (found, first_error)
+    }
+
+    /// Returns the digests of superseded builds that can no longer be pulled. Some registries delete untagged builds.
+    async fn find_deleted(
+        &self,
+        app: &App,
+        candidates: &[UpdateCandidate],
+        latest: &[RevisionImage],
+    ) -> Vec<String> {
+        let mut deleted = Vec::new();
+        let deadline = self.store.clock().elapsed() + MAX_SEARCH_TIME;
+        for build in candidates {
+            let is_superseded = build.service.is_some() && latest.iter().all(|it| it.digest != build.digest);
+            if !is_superseded || self.store.clock().elapsed() > deadline {
+                continue;
+            }
+            // A registry that doesn't respond may still have the build.
+            if matches!(self.is_published(app, build).await, Ok(false)) {
+                deleted.push(build.digest.clone());
+            }
+        }
+        deleted
+    }
+
+    async fn is_published(&self, app: &App, build: &UpdateCandidate) -> Result<bool, BackendError> {
+        let credentials = find_credentials(&self.store, &pull_secrets(app), &build.name)?;
+        let backends = self.backends_of(app)?;
+        backends.images.is_published(&build.name, &build.digest, credentials.as_ref()).await
     }
 
     async fn find_digest(
