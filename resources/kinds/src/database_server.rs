@@ -7,8 +7,9 @@
 use std::collections::BTreeMap;
 
 use hearth_meta::database::ManagedEngine;
+use hearth_meta::labels::SERVER_BUILD;
 use hearth_meta::node::MAIN;
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
+use hearth_meta::{CommonStatus, HasCommonStatus, ObjectMeta, Problem};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -18,6 +19,27 @@ use crate::kind::{Kind, Locality, Placement, Rights};
 
 /// The `spec.instance` of every database server's Volume. Each Volume uses its server's name as its own name and path.
 pub const INSTANCE: &str = "databases";
+
+/// The value of the annotation `hearth.dev/server-build`: a build that has reached an app's minimum age.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ServerBuild {
+    pub digest: String,
+    /// The older build that the image's tag names on the server's machine.
+    pub tag_digest: String,
+}
+
+impl ServerBuild {
+    /// Returns the chosen digest, unless the tag has been pulled again since. The tag then names the latest build.
+    pub fn chosen_digest(server: &ObjectMeta, tag_digest: &str) -> Option<String> {
+        let build: Self = serde_json::from_str(server.annotations.as_ref()?.get(SERVER_BUILD)?).ok()?;
+        (build.tag_digest == tag_digest).then_some(build.digest)
+    }
+
+    pub fn annotation(&self) -> String {
+        serde_json::json!(self).to_string()
+    }
+}
 
 /// Desired state of a DatabaseServer.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

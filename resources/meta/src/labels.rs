@@ -151,6 +151,8 @@ pub const RESTART_REQUESTED_AT: &str = "hearth.dev/restart-requested-at";
 pub const PULL_REQUESTED_AT: &str = "hearth.dev/pull-requested-at";
 /// Annotation on an App: the exact builds that an automatic pull request installs, as JSON.
 pub const PULL_BUILDS: &str = "hearth.dev/pull-builds";
+/// Annotation on a database server: the build that an automatic update has chosen for it, as JSON.
+pub const SERVER_BUILD: &str = "hearth.dev/server-build";
 /// Annotation on an App: looks for a new version without installing it. Any new value triggers it once.
 pub const CHECK_REQUESTED_AT: &str = "hearth.dev/check-requested-at";
 /// Annotation on an App: tries the version that is held back again. Any new value triggers it once.

@@ -6,11 +6,12 @@ use hearth_engine::Clock;
 use hearth_fake::Behaviour;
 use hearth_kinds::Image;
 use hearth_meta::Timestamp;
+use hearth_meta::database::ManagedEngine;
 use hearth_meta::labels::{RESTART_REQUESTED_AT, ROLLBACK};
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};
 
-use crate::manifests::{app, with};
+use crate::manifests::{app, secret, with};
 use crate::settling::settled;
 use crate::simulation::Simulation;
 
@@ -57,7 +58,7 @@ fn apps_are_updated_one_at_a_time() {
 fn publish_three_builds(notes: &Value, image: &str) -> (Simulation, Vec<Value>) {
     let mut notes = notes.clone();
     notes["spec"]["updates"] = json!({ "policy": "Auto" });
-    let mut simulation = installed(&[notes]);
+    let mut simulation = installed(&[secret("sesame"), notes]);
     let mut builds = Vec::new();
     for _ in 0..3 {
         simulation.machine.publish(image).unwrap();
@@ -87,7 +88,9 @@ fn update_installs_latest_build_that_is_old_enough() {
     let pulled = Vec::from_iter(images.iter().filter_map(|it| it.status.as_ref()?.digest.as_deref()));
     assert!(!pulled.contains(&builds[2].as_str().unwrap()), "the latest build was downloaded");
 
-    notes = simulation.store().get(&key("App", "notes")).unwrap().to_value();
+    let stored = simulation.store().get(&key("App", "notes")).unwrap().to_value();
+    notes["metadata"]["annotations"] = stored["metadata"]["annotations"].clone();
+    notes["spec"] = stored["spec"].clone();
     let compose = notes["spec"]["compose"].as_str().unwrap().replace("30s", "20s");
     notes["spec"]["compose"] = compose.into();
     notes["metadata"]["annotations"][RESTART_REQUESTED_AT] = "now".into();
@@ -104,6 +107,18 @@ fn build_that_the_registry_has_deleted_is_skipped() {
     assert!(status(&simulation, "notes")["update"].is_null(), "{}", status(&simulation, "notes"));
     night(&mut simulation, 10);
     assert_eq!(digest_of(&simulation, "notes-web"), builds[1], "{}", status(&simulation, "notes"));
+}
+
+#[test]
+fn shared_database_server_waits_for_the_minimum_age() {
+    let notes = crate::shared_databases::user("notes", "PostgreSQL", 17);
+    let image = ManagedEngine::PostgreSQL.image(17);
+    let (mut simulation, builds) = publish_three_builds(&notes, &image);
+    for build in &builds[..2] {
+        night(&mut simulation, 10);
+        let server = digest_of(&simulation, "system/postgresql-17");
+        assert_eq!(&server, build, "{}", status(&simulation, "notes"));
+    }
 }
 
 #[test]

@@ -85,7 +85,7 @@ pub(super) struct ImageChange<'a> {
 }
 
 impl ImageChange<'_> {
-    /// Decides the next step. `newest` is the digest that the image's tag now points to on this machine.
+    /// Decides the next step. `newest` is the digest of the build that the server should run.
     pub(super) fn decide(&self, newest: &str) -> Decision {
         let current = &self.server.spec.image.digest;
         if let Some(job) = &self.job {

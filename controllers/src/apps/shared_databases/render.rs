@@ -28,6 +28,7 @@ use k8s_openapi::ByteString;
 use super::account::{Account, AccountChange};
 use crate::apps::app::owner;
 use crate::apps::database::reindex;
+use crate::apps::image::pinned;
 use crate::support::naming::image_name;
 
 /// The UID and GID that the server runs as in the official PostgreSQL and MariaDB images.
@@ -75,6 +76,16 @@ impl Rendering<'_> {
             NetworkSpec { internal: true, block_lan: true, ..NetworkSpec::default() },
         );
         [image, self.dependent(Object::from_typed(&network))]
+    }
+
+    /// Renders the Image that pulls one build by its digest.
+    pub(super) fn exact_image(&self, digest: &str) -> Object {
+        let reference = pinned(&self.reference(), digest);
+        let name = image_name(SYSTEM, self.server.name(), "server", &reference);
+        let image = Image::new(&name, ImageSpec { reference, ..ImageSpec::default() });
+        let mut image = self.dependent(Object::from_typed(&image));
+        image.metadata.namespace = None;
+        image
     }
 
     /// Renders the data Volume. It has no owner reference, so that it outlives the server.

@@ -5,7 +5,8 @@
 //! - **Reads** the Databases of its engine, version and machine, with their passwords and networks.
 //! - **Owns** an Image, a Network, a Secret and two Containers in the namespace `system`: the server, and the job that
 //!   sets up the accounts. It creates a Volume once, and never deletes it.
-//! - **Updates** the server to a new build of its image as soon as the machine has one; see [`super::new_image`].
+//! - **Updates** the server to a new build of its image as soon as its tag is pulled, or an automatic update has chosen
+//!   a build; see [`super::new_image`].
 //! - **Triggered by** changes of the objects that it reads or owns.
 //! - **When the server or the job fails** the status has their error message. Existing accounts keep working, and a
 //!   failure to drop one database doesn't prevent other accounts from being set up.
@@ -22,6 +23,7 @@ use hearth_engine::controller::{
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::core::Secret;
+use hearth_kinds::database_server::ServerBuild;
 use hearth_kinds::{
     Container, Database, DatabaseServer, DatabaseServerStatus, Image, Network, SYSTEM, Volume,
 };
@@ -52,9 +54,11 @@ pub(super) struct ServerObservation {
     accounts: Vec<Account>,
     /// The server's dependent objects and its Volume.
     objects: Vec<Arc<Object>>,
-    /// The digest that the image's tag points to on this machine. So a pull of that tag for any app also updates the
-    /// server.
+    /// The build to run: the chosen one, or else the one that the image's tag points to on this machine. So a pull of
+    /// that tag for any app also updates the server.
     digest: Option<String>,
+    /// The digest of the build that an automatic update has chosen.
+    chosen: Option<String>,
     /// The last compared images (old and new), and whether they are built on the same Linux release.
     comparison: Option<([Build; 2], bool)>,
 }
@@ -127,6 +131,30 @@ impl ServerObservation {
     }
 }
 
+/// Returns the digest to run, and the digest that an automatic update has chosen. The server keeps its build until the
+/// chosen one is pulled.
+fn find_builds(desired: &Desired<DatabaseServer>, objects: &[Arc<Object>]) -> (Option<String>, Option<String>) {
+    let rendering = Rendering { server: desired, accounts: &[] };
+    let find = |key: Key| objects.iter().find(|object| object.key() == key);
+    let pulled = |key: Key| find(key)?.status_of::<Image>()?.pinned_id().map(str::to_owned);
+    let Some(tagged) = pulled(Key::of::<Image>("", rendering.image_name())) else { return (None, None) };
+    let Some(chosen) = ServerBuild::chosen_digest(&desired.object.metadata, &tagged) else {
+        return (Some(tagged), None);
+    };
+    let running = || Some(find(container_key(desired.name()))?.spec_of::<Container>()?.image.digest.clone());
+    let digest = pulled(rendering.exact_image(&chosen).key()).or_else(running).unwrap_or(tagged);
+    (Some(digest), Some(chosen))
+}
+
+/// Deletes the Images of chosen builds that the server no longer needs. `digest` is the build that it runs.
+fn delete_old_images(rendering: &Rendering<'_>, observed: &ServerObservation, digest: &str) -> Plan<ServerStep> {
+    let builds = observed.chosen.as_deref().into_iter().chain([digest]);
+    let mut needed = Vec::from_iter(builds.map(|build| rendering.exact_image(build).key()));
+    needed.push(Key::of::<Image>("", rendering.image_name()));
+    let old = observed.objects.iter().find(|it| it.is::<Image>() && !needed.contains(&it.key()));
+    old.map_or_else(Plan::nothing, |image| Plan::steps(vec![ServerStep::Delete(image.key())]))
+}
+
 fn plan(desired: &Desired<DatabaseServer>, observed: &ServerObservation) -> Plan<ServerStep> {
     let rendering = Rendering { server: desired, accounts: &observed.accounts };
     let apply = |declared: Object| Plan::steps(vec![ServerStep::Apply(Box::new(declared))]);
@@ -139,7 +167,8 @@ fn plan(desired: &Desired<DatabaseServer>, observed: &ServerObservation) -> Plan
         );
         return Plan::wait(wait.on(vec![terminating.key().reference()]));
     }
-    if let Some(missing) = rendering.prerequisites().into_iter().find(|it| !observed.is_applied(it)) {
+    let chosen = observed.chosen.as_deref().map(|digest| rendering.exact_image(digest));
+    if let Some(missing) = rendering.prerequisites().into_iter().chain(chosen).find(|it| !observed.is_applied(it)) {
         return apply(missing);
     }
     let digest = &match observed.decide(&rendering) {
@@ -175,7 +204,7 @@ fn plan(desired: &Desired<DatabaseServer>, observed: &ServerObservation) -> Plan
         false => observed
             .wait_for(&server)
             .or_else(|| observed.wait_for(&job))
-            .map_or_else(Plan::nothing, Plan::wait),
+            .map_or_else(|| delete_old_images(&rendering, observed, digest), Plan::wait),
     }
 }
 
@@ -231,11 +260,9 @@ impl Controller for DatabaseServerController {
         }
         let mut objects = self.store.dependents(desired.uid());
         objects.extend(self.store.get(&Key::of::<Volume>(SYSTEM, desired.name())));
-        let image = objects.iter().find(|object| object.is::<Image>()).map(|image| image.typed::<Image>());
-        let status = image.transpose().map_err(Unavailable)?.and_then(|image| image.status);
-        let digest = status.and_then(|status| status.pinned_id().map(str::to_owned));
+        let (digest, chosen) = find_builds(desired, &objects);
         let comparison = self.comparisons.find(desired.name());
-        Ok(ServerObservation { accounts: accounts.into_values().collect(), objects, digest, comparison })
+        Ok(ServerObservation { accounts: accounts.into_values().collect(), objects, digest, chosen, comparison })
     }
 
     /// The server's dependents follow the Databases, so their changes are not drift.

@@ -40,6 +40,7 @@ use crate::machine::joined::{JoinedMachines, reach};
 
 mod baseline;
 mod candidates;
+mod database_servers;
 mod minimum_age;
 mod policy;
 mod search;
@@ -183,6 +184,9 @@ impl Updater {
             planned.annotations_mut().insert(RETRY_REQUESTED_AT.to_owned(), request.clone());
         }
         if !builds.is_empty() {
+            // The servers come first. After a crash in between, the app's request is still due.
+            let candidates = self.findings.get(app).check.candidates;
+            database_servers::request_builds(&self.store, app, (&builds, &candidates), &options).await?;
             let builds = RequestedBuilds { request: request.clone(), images: builds };
             planned.annotations_mut().insert(PULL_BUILDS.to_owned(), builds.annotation());
         }
