@@ -27,10 +27,6 @@ pub struct UpdateCandidate {
     /// Time at which Hearth first found it. The minimum age counts from this time.
     #[schemars(with = "hearth_meta::schema_types::DateTime")]
     pub first_seen_at: Time,
-    /// Since when the catalog has replaced each package version before it could be installed automatically.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
-    pub waiting_since: Option<Time>,
 }
 
 /// The value of the annotation `hearth.dev/pull-builds`: the builds that a pull request installs, whichever builds their

@@ -12,11 +12,6 @@ mod tests;
 
 /// The limit for each service, and for the package.
 const MAX_CANDIDATES: usize = 8;
-/// A catalog has only the latest version of a package. If it keeps replacing that version, the app waits only this much
-/// longer than the minimum age.
-const MAX_EXTRA_WAIT: SignedDuration = SignedDuration::from_hours(7 * 24);
-/// A candidate that has reached the minimum age may need this long to get an update window.
-const WINDOW_INTERVAL: SignedDuration = SignedDuration::from_hours(24);
 
 /// An app's minimum age, and the clock that measures it.
 pub(super) struct MinimumAge<'a> {
@@ -29,9 +24,7 @@ pub(super) struct MinimumAge<'a> {
 impl MinimumAge<'_> {
     /// Returns how much longer a candidate has to wait.
     pub(super) fn remaining(&self, candidate: &UpdateCandidate) -> SignedDuration {
-        let own = self.duration - self.age(&candidate.first_seen_at);
-        let limit = candidate.waiting_since.as_ref().map(|it| self.duration + MAX_EXTRA_WAIT - self.age(it));
-        limit.map_or(own, |limit| limit.min(own)).max(SignedDuration::ZERO)
+        (self.duration - self.age(&candidate.first_seen_at)).max(SignedDuration::ZERO)
     }
 
     /// Returns a candidate that is found now.
@@ -43,7 +36,6 @@ impl MinimumAge<'_> {
             digest: digest.to_owned(),
             replaces: None,
             first_seen_at: self.stamp(),
-            waiting_since: None,
         }
     }
 
@@ -87,14 +79,9 @@ impl MinimumAge<'_> {
         latest: Option<UpdateCandidate>,
         is_installable: impl Fn(&UpdateCandidate) -> bool,
     ) -> Vec<UpdateCandidate> {
-        let (mut versions, replaced): (Vec<_>, Vec<_>) = known.into_iter().partition(is_installable);
-        if let Some(latest) = latest.filter(|latest| versions.iter().all(|it| it.digest != latest.digest)) {
-            let had_no_window =
-                |it: &UpdateCandidate| self.age(&it.first_seen_at) < self.duration + WINDOW_INTERVAL;
-            let missed = replaced.into_iter().find(had_no_window);
-            let waiting_since = missed.map(|it| it.waiting_since.unwrap_or(it.first_seen_at));
-            versions.push(UpdateCandidate { waiting_since, ..latest });
-        }
+        let mut versions = Vec::from_iter(known.into_iter().filter(is_installable));
+        let new = latest.filter(|latest| versions.iter().all(|it| it.digest != latest.digest));
+        versions.extend(new);
         self.tidy(versions)
     }
 

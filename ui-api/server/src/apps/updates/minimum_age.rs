@@ -6,7 +6,7 @@ use hearth_engine::controller::spec_hash;
 use hearth_kinds::app::{AvailableUpdate, UpdateCandidate, UpdatePolicy};
 use hearth_kinds::revision::RevisionImage;
 use hearth_kinds::{App, Power};
-use hearth_meta::{SignedDuration, Time, Timestamp};
+use hearth_meta::{SignedDuration, Text, Time, Timestamp, text};
 use k8s_openapi::jiff::tz::TimeZone;
 
 use super::baseline::Baseline;
@@ -15,6 +15,9 @@ use super::policy::{self, Action};
 use crate::apps::catalog::Entries;
 use crate::apps::install::source::Source;
 use crate::apps::install::versions;
+
+/// How much longer than its minimum age an app may stay outdated before its status says so.
+const MAX_EXTRA_WAIT: SignedDuration = SignedDuration::from_hours(7 * 24);
 
 /// An automatic update, and exactly what it installs.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -117,6 +120,21 @@ pub(super) fn announce(
         Some(if found.awaits_minimum_age { opening.max(earliest.timestamp()) } else { opening })
     });
     found.install_at = start.map(Time);
+}
+
+/// Asks for a user if the catalog keeps replacing a package before it reaches the minimum age. A replaced version is no
+/// longer available, and the replacement may be its fix.
+pub(super) fn describe_long_wait(found: &AvailableUpdate, age: &MinimumAge<'_>) -> Option<Text> {
+    let outdated_for = (age.age_of)(found.since.as_ref()?.0);
+    let is_stuck =
+        found.version.is_some() && found.awaits_minimum_age && outdated_for > age.duration + MAX_EXTRA_WAIT;
+    is_stuck.then(|| {
+        text!(
+            VersionsTooNew,
+            "The app has been outdated for over a week, but its latest version is still too new for an automatic update. \
+             Update it manually, or shorten the waiting period."
+        )
+    })
 }
 
 /// Updates the candidates of an app's package. `offered` are the tags that the latest version is chosen from, and

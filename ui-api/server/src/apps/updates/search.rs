@@ -148,6 +148,7 @@ impl Updater {
         found.message = found.message.or(decision.err());
         let known = known.available.map(|(known, _)| known);
         found.since = Some(policy::waiting_since(app, known.as_ref(), &found, now));
+        found.message = found.message.take().or_else(|| minimum_age::describe_long_wait(&found, &age));
         let is_newer = found.version.is_some() || !found.images.is_empty();
         let error =
             search.images.error.clone().or(search.package.error.clone()).map(|error| error.map(shorten));

@@ -70,19 +70,13 @@ fn build_from_the_future_waits_only_the_minimum_age() {
 }
 
 #[test]
-fn catalog_that_keeps_changing_delays_by_at_most_a_week() {
-    let replace = |day: i64, known: Vec<UpdateCandidate>| {
-        at(day * 24, |age| {
-            age.track_versions(known, Some(age.new_candidate("1", &day.to_string())), |_| false)
-        })
-    };
-    let remaining =
-        |day: i64, known: &[UpdateCandidate]| at(day * 24, |age| age.remaining(&known[0]).as_hours());
+fn replacement_in_the_catalog_waits_the_full_minimum_age() {
     let mut known = Vec::new();
-    for day in 0..=10 {
-        known = replace(day, known);
-        assert_eq!(remaining(day, &known), ((10 - day) * 24).min(72), "day {day}");
+    for day in 0..30_i64 {
+        known = at(day * 24, |age| {
+            age.track_versions(known, Some(age.new_candidate("1", &day.to_string())), |_| false)
+        });
+        assert_eq!(known.len(), 1);
+        assert_eq!(at(day * 24, |age| age.remaining(&known[0]).as_hours()), 72, "day {day}");
     }
-    // A version that was available for weeks doesn't shorten the wait of its successor.
-    assert_eq!(remaining(40, &replace(40, known)), 72);
 }
