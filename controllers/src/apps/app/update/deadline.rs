@@ -7,7 +7,7 @@ use hearth_kinds::container::{ContainerType, DependencyCondition};
 use hearth_kinds::{Container, Power};
 use hearth_meta::{SignedDuration, Timestamp};
 
-use super::health::{is_suspended, is_working, latest_failure};
+use super::health::{failing_deadline, is_suspended, is_working, latest_failure};
 use super::machine::Stage;
 use crate::apps::app::children::Children;
 use crate::apps::app::observe::AppObservation;
@@ -21,8 +21,18 @@ pub(super) fn find(observed: &AppObservation) -> Option<Timestamp> {
     if target.app().spec.state != Power::Running || is_suspended(children) {
         return None;
     }
-    let own = children.containers.iter().filter_map(|container| own_deadline(container, children, since));
-    let deadline = own.min().unwrap_or_else(|| latest_failure(transaction, &target, children, since));
+    // A service that was failing before the update cannot fail it.
+    let ignored = Vec::from_iter(transaction.failing_before.iter().map(|name| target.container_name(name)));
+    let checked = children.containers.iter().filter(|it| ignored.iter().all(|name| name != it.name()));
+    let own = checked.filter_map(|container| own_deadline(container, children, since));
+    // A failing service gets more time for as long as another one migrates its data.
+    let is_migrating = children.containers.iter().any(|it| {
+        it.spec.r#type != ContainerType::Job
+            && it.spec.migration_deadline_seconds.is_some()
+            && it.status.as_ref().is_some_and(is_working)
+    });
+    let failing = failing_deadline(transaction, &target, children, since).filter(|_| !is_migrating);
+    let deadline = own.chain(failing).min().unwrap_or_else(|| latest_failure(transaction, &target, children, since));
     // The stored form has no fractions of a second.
     Timestamp::from_second(deadline.as_second()).ok()
 }

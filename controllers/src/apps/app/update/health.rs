@@ -230,6 +230,22 @@ fn after(time: Timestamp, duration: SignedDuration) -> Timestamp {
     time.saturating_add(duration).unwrap_or(Timestamp::MAX)
 }
 
+/// Returns the time at which the update fails because of a service that is failing now.
+pub(super) fn failing_deadline(
+    transaction: &Transaction,
+    rendering: &Rendering<'_>,
+    children: &Children,
+    since: Timestamp,
+) -> Option<Timestamp> {
+    let is_failing = |name: &str| {
+        let summary = children.container(&rendering.container_name(name)).and_then(ResourceExt::summary);
+        matches!(summary, Some(Summary::Failed | Summary::Degraded | Summary::NeedsYou))
+    };
+    let mut services =
+        rendering.services().iter().filter(|it| !transaction.failing_before.contains(&it.name));
+    services.any(|service| is_failing(&service.name)).then(|| Deadlines::new(rendering, children, since).own)
+}
+
 /// Returns the latest time at which the update fails if no container makes progress.
 pub(super) fn latest_failure(
     transaction: &Transaction,
@@ -237,20 +253,8 @@ pub(super) fn latest_failure(
     children: &Children,
     since: Timestamp,
 ) -> Timestamp {
-    let clock = Deadlines::new(rendering, children, since);
-    let is_failing = |name: &str| {
-        let summary = children.container(&rendering.container_name(name)).and_then(ResourceExt::summary);
-        matches!(summary, Some(Summary::Failed | Summary::Degraded | Summary::NeedsYou))
-    };
-    let mut services =
-        rendering.services().iter().filter(|it| !transaction.failing_before.contains(&it.name));
-    if services.any(|service| is_failing(&service.name)) {
-        clock.own
-    } else if transaction.snapshot.is_none() {
-        after(clock.last, time_to_stop(rendering))
-    } else {
-        clock.last
-    }
+    let last = Deadlines::new(rendering, children, since).last;
+    if transaction.snapshot.is_none() { after(last, time_to_stop(rendering)) } else { last }
 }
 
 /// Returns the longest grace period of the app's services.
