@@ -334,8 +334,9 @@ fn prepare(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<AppStep>
         let is_present = image.status.as_ref().is_some_and(|status| status.present);
         let name = image.name();
         let reference = &image.spec.reference;
-        let is_kept =
-            kept.iter().any(|it| it.reference == *reference || pinned(&it.reference, &it.digest) == *reference);
+        let is_kept = kept
+            .iter()
+            .any(|it| it.reference == *reference || pinned(&it.reference, &it.digest) == *reference);
         let is_needed = is_declared(name) || is_used(name) || is_present && (is_replacing || is_kept);
         !image.is_terminating() && !is_needed
     });

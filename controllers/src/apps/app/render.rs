@@ -156,8 +156,9 @@ impl<'a> Rendering<'a> {
             let builds = RequestedBuilds::of(&self.app().metadata);
             builds.iter().any(|build| build.service == service.name && build.reference == service.image)
         };
-        let pull_requested_at =
-            request.filter(|_| follows_requests && has_moving_tag(service) && !has_requested_build()).cloned();
+        let pull_requested_at = request
+            .filter(|_| follows_requests && has_moving_tag(service) && !has_requested_build())
+            .cloned();
         let spec = ImageSpec {
             reference: service.image.clone(),
             pull_requested_at,

@@ -133,7 +133,10 @@ impl ServerObservation {
 
 /// Returns the digest to run, and the digest that an automatic update has chosen. The server keeps its build until the
 /// chosen one is pulled.
-fn find_builds(desired: &Desired<DatabaseServer>, objects: &[Arc<Object>]) -> (Option<String>, Option<String>) {
+fn find_builds(
+    desired: &Desired<DatabaseServer>,
+    objects: &[Arc<Object>],
+) -> (Option<String>, Option<String>) {
     let rendering = Rendering { server: desired, accounts: &[] };
     let find = |key: Key| objects.iter().find(|object| object.key() == key);
     let pulled = |key: Key| find(key)?.status_of::<Image>()?.pinned_id().map(str::to_owned);
@@ -147,7 +150,11 @@ fn find_builds(desired: &Desired<DatabaseServer>, objects: &[Arc<Object>]) -> (O
 }
 
 /// Deletes the Images of chosen builds that the server no longer needs. `digest` is the build that it runs.
-fn delete_old_images(rendering: &Rendering<'_>, observed: &ServerObservation, digest: &str) -> Plan<ServerStep> {
+fn delete_old_images(
+    rendering: &Rendering<'_>,
+    observed: &ServerObservation,
+    digest: &str,
+) -> Plan<ServerStep> {
     let builds = observed.chosen.as_deref().into_iter().chain([digest]);
     let mut needed = Vec::from_iter(builds.map(|build| rendering.exact_image(build).key()));
     needed.push(Key::of::<Image>("", rendering.image_name()));
@@ -168,7 +175,9 @@ fn plan(desired: &Desired<DatabaseServer>, observed: &ServerObservation) -> Plan
         return Plan::wait(wait.on(vec![terminating.key().reference()]));
     }
     let chosen = observed.chosen.as_deref().map(|digest| rendering.exact_image(digest));
-    if let Some(missing) = rendering.prerequisites().into_iter().chain(chosen).find(|it| !observed.is_applied(it)) {
+    if let Some(missing) =
+        rendering.prerequisites().into_iter().chain(chosen).find(|it| !observed.is_applied(it))
+    {
         return apply(missing);
     }
     let digest = &match observed.decide(&rendering) {
@@ -262,7 +271,13 @@ impl Controller for DatabaseServerController {
         objects.extend(self.store.get(&Key::of::<Volume>(SYSTEM, desired.name())));
         let (digest, chosen) = find_builds(desired, &objects);
         let comparison = self.comparisons.find(desired.name());
-        Ok(ServerObservation { accounts: accounts.into_values().collect(), objects, digest, chosen, comparison })
+        Ok(ServerObservation {
+            accounts: accounts.into_values().collect(),
+            objects,
+            digest,
+            chosen,
+            comparison,
+        })
     }
 
     /// The server's dependents follow the Databases, so their changes are not drift.

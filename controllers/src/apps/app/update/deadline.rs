@@ -32,7 +32,8 @@ pub(super) fn find(observed: &AppObservation) -> Option<Timestamp> {
             && it.status.as_ref().is_some_and(is_working)
     });
     let failing = failing_deadline(transaction, &target, children, since).filter(|_| !is_migrating);
-    let deadline = own.chain(failing).min().unwrap_or_else(|| latest_failure(transaction, &target, children, since));
+    let deadline =
+        own.chain(failing).min().unwrap_or_else(|| latest_failure(transaction, &target, children, since));
     // The stored form has no fractions of a second.
     Timestamp::from_second(deadline.as_second()).ok()
 }

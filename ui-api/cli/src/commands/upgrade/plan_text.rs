@@ -135,3 +135,28 @@ fn other_data(title: &str, change: &VersionChange) -> Option<String> {
     let others: Vec<String> = others.map(|data| format!("{} ({:?})", data.path, data.class)).collect();
     (!others.is_empty()).then(|| format!("{title}: {}", others.join(", ")))
 }
+
+#[cfg(test)]
+mod tests {
+    use hearth_api::update::{ImageChange, UpdateOptions, UpdatePlan};
+
+    use super::update_lines;
+    use crate::output::{ColorMode, Output};
+    use crate::resource::{Target, find_kind};
+
+    #[test]
+    fn plan_lists_upstream_release_notes_if_there_are_any() {
+        let target = Target::new(find_kind("app").unwrap(), "household", "notes");
+        let out = Output::standard(ColorMode::Never, false, true);
+        let text =
+            |plan: &UpdatePlan| update_lines(&target, plan, &UpdateOptions::default(), &out).join("\n");
+        let mut plan = UpdatePlan::default();
+        let (from, to) = (Some("notes:1".to_owned()), Some("notes:2".to_owned()));
+        plan.change.images.push(ImageChange { service: "web".into(), from, to });
+        assert!(!text(&plan).contains("release notes"), "{}", text(&plan));
+
+        plan.release_links.push("https://github.com/a/notes/releases".into());
+        let section = "Upstream release notes:\n  https://github.com/a/notes/releases\n";
+        assert!(text(&plan).contains(section), "{}", text(&plan));
+    }
+}

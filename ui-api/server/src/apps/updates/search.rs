@@ -139,7 +139,14 @@ impl Updater {
         let mut found =
             AvailableUpdate { images: search.images.found.clone(), ..search.package.found.clone() };
         let decision = policy::decide(app, &baseline, &found);
-        let offer = Offer { app, baseline: &baseline, found: &found, withdrawn: &search.withdrawn, candidates: &candidates, age: &age };
+        let offer = Offer {
+            app,
+            baseline: &baseline,
+            found: &found,
+            withdrawn: &search.withdrawn,
+            candidates: &candidates,
+            age: &age,
+        };
         let next = decision.clone().ok().flatten().and_then(|action| offer.find_next(action));
         if let Some((_, wait)) = &next {
             minimum_age::announce(&mut found, app, *wait, (now, &self.time_zone));
