@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use hearth_engine::Clock;
+use hearth_engine::{Clock, Query};
 use hearth_fake::Behaviour;
 use hearth_kinds::Image;
 use hearth_meta::Timestamp;
@@ -48,6 +48,18 @@ fn night(simulation: &mut Simulation, minutes: u64) {
     wait(simulation, 40 + minutes);
 }
 
+/// Returns the digest with which the next trial starts its copy.
+fn wait_for_tried_build(simulation: &mut Simulation) -> Value {
+    for _ in 0..300 {
+        let containers = simulation.store().list(&Query::of_kind("Container")).items;
+        if let Some(copy) = containers.iter().find(|it| it.name().contains("-trial-")) {
+            return copy.spec()["image"]["digest"].clone();
+        }
+        simulation.wait(Duration::from_secs(1)).unwrap();
+    }
+    panic!("no trial has started\n{}", simulation.describe_objects());
+}
+
 #[test]
 fn apps_are_updated_one_at_a_time() {
     update_in_one_night(2);
@@ -80,7 +92,9 @@ fn update_installs_latest_build_that_is_old_enough() {
     let mut notes = page("notes", IMAGE, "Auto");
     let (mut simulation, builds) = publish_three_builds(&notes, IMAGE);
     for build in &builds[..2] {
-        night(&mut simulation, 10);
+        night(&mut simulation, 0);
+        assert_eq!(&wait_for_tried_build(&mut simulation), build);
+        wait(&mut simulation, 10);
         assert_eq!(&digest_of(&simulation, "notes-web"), build, "{}", status(&simulation, "notes"));
         assert_eq!(status(&simulation, "notes")["update"]["phase"], "Succeeded");
     }
@@ -150,7 +164,7 @@ fn update_in_one_night(count: u64) {
     simulation.machine.publish(IMAGE).unwrap();
     let restart = simulation.durable_changes() + 20 * count;
     simulation.restart_at(restart);
-    night(&mut simulation, 2 * count);
+    night(&mut simulation, 3 * count);
     assert!(!simulation.is_restart_pending());
     let mut free_from = "2026-03-02T03:00:00Z".to_owned();
     for name in names {

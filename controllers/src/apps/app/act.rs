@@ -50,6 +50,7 @@ impl AppController {
                 Box::pin(self.save_journal(journal, desired)).await
             }
             AppStep::StartTrial(copy) => Box::pin(self.start_trial(copy, desired)).await,
+            AppStep::StopTrialCopy { name } => self.stop_trial_copy(name, desired).await,
             AppStep::FillTrialCopy => self.fill_trial_copy(desired).await,
             AppStep::CheckSpace { paths } => self.check_space(paths, desired).await,
             AppStep::CompareBaseSystems(images) => self.compare_base_systems(images, desired.uid()).await,

@@ -32,6 +32,8 @@ use crate::support::typed::ResourceExt;
 
 /// The name (`$0`) under which the job runs `databases.sh`. It also identifies a Container as such a job.
 const SCRIPT_NAME: &str = "hearth-database";
+/// The name under which the job runs that dumps a database for the trial of an update.
+pub(super) const TRIAL_SCRIPT_NAME: &str = "hearth-trial-dump";
 /// The script argument that requests a dump.
 const SAVE: &str = "save";
 /// The script argument that allows discarding a database that cannot be dumped.
@@ -238,6 +240,12 @@ pub(crate) fn is_job(container: &Container) -> bool {
 /// service label.
 pub(crate) fn is_save(container: &Container) -> bool {
     is_job(container)
+        && container.metadata.labels.as_ref().is_none_or(|all| !all.contains_key(labels::SERVICE))
+}
+
+/// Whether the container dumps a shared database for the trial of an update, which changes none of the app's data.
+pub(crate) fn is_trial_dump(container: &Container) -> bool {
+    container.spec.entrypoint.iter().flatten().any(|word| word == TRIAL_SCRIPT_NAME)
         && container.metadata.labels.as_ref().is_none_or(|all| !all.contains_key(labels::SERVICE))
 }
 

@@ -21,7 +21,9 @@ const BACKUP: &str = "HEARTH_DUMP_FOR";
 /// Returns the plan for an app that a backup is freezing. Returns `None` if the controller can plan as usual, because
 /// that would not disturb the backup. After the backup, the usual plan deletes the dump jobs.
 pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<Plan<AppStep>> {
-    let backup = observed.freezing_for.as_ref().filter(|_| observed.updates.journal.transaction.is_none())?;
+    let journal = &observed.updates.journal;
+    let backup =
+        observed.freezing_for.as_ref().filter(|_| !journal.has_transaction() || journal.is_trying())?;
     let (rendering, children) = (observed.rendering()?, &observed.children);
     let prepared = children.containers.iter().filter(|it| databases::is_job(it) && !databases::is_save(it));
     let jobs = Vec::from_iter(prepared.filter_map(|job| {

@@ -169,6 +169,10 @@ fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> 
     restart::plan(desired, observed)
         .or_else(|| observed.moving.plan(desired))
         .or_else(|| freeze::plan(desired, observed))
+        // A trial can last a day, and backups and restarts wait for a hook that is due.
+        .or_else(|| {
+            observed.updates.journal.is_trying().then(|| hooks::plan_due(desired, observed)).flatten()
+        })
         .or_else(|| update::plan(desired, observed))
         .or_else(|| hooks::plan_due(desired, observed))
         .unwrap_or_else(|| {
@@ -231,7 +235,8 @@ fn plan_children(rendering: &Rendering<'_>, observed: &AppObservation) -> Plan<A
     }
     let repairs = repair::declared_jobs(rendering, observed, &pins);
     let declared = [containers.as_slice(), &repairs].concat();
-    let mut steps = delete_removed_services(&declared, children);
+    let mut steps =
+        delete_removed_services(&[declared.clone(), update::trial::needed_jobs(observed)].concat(), children);
     steps.extend(update_revisions(rendering, observed, &pins, &containers));
     steps.extend(apply_changed(&declared, children));
     // After all Containers, because their users and images decide how a data directory is created.

@@ -48,6 +48,8 @@ pub enum AppStep {
     StartTrial(Box<Object>),
     /// Gives such a temporary App the files, Secrets and data of the App whose update it tries.
     FillTrialCopy,
+    /// Stops such a temporary App, so that its data can be copied consistently.
+    StopTrialCopy { name: String },
     /// Creates or updates these children, in this order.
     Apply(Vec<Object>),
     /// Like `Apply`, for children that stop the app. Its event gives the cause, which the status does not record.
@@ -95,6 +97,7 @@ impl Step for AppStep {
             Self::StartTrial(copy) => {
                 text!(StartTrial, "Create the temporary copy {name}", name = copy.name())
             }
+            Self::StopTrialCopy { name } => text!(StopTrialCopy, "Stop the temporary copy {name}"),
             Self::FillTrialCopy => text!(FillTrialCopy, "Copy the data for the trial"),
             Self::RecordHook(_) => text!(RecordHook, "Record the hook's result"),
             Self::RecordRepair(_) => text!(RecordRepair, "Record whether the app's data needs a repair"),
@@ -182,6 +185,9 @@ impl Step for AppStep {
             }
             Self::StartTrial(copy) => {
                 ("Updating", text!(TrialStarted, "Created the temporary copy {name}", name = copy.name()))
+            }
+            Self::StopTrialCopy { name } => {
+                ("Updating", text!(TrialCopyStopped, "Stopped the temporary copy {name}"))
             }
             Self::FillTrialCopy => {
                 ("Updating", text!(TrialCopyFilled, "Finished copying the data for the trial"))

@@ -30,7 +30,7 @@ pub struct TrialStatus {
 /// Phase or result of a trial.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum TrialPhase {
-    /// The new version is starting on a copy.
+    /// The new version is starting on a copy. After `OldVersion`, it gets the data that the old version has worked with.
     NewVersion,
     /// The new version has failed, so the old version is starting on another copy for comparison.
     OldVersion,

@@ -5,6 +5,7 @@ use std::time::Duration;
 use hearth_backends::BackendError;
 use hearth_engine::store::EventQuery;
 use hearth_fake::Op;
+use hearth_meta::labels::TRIAL_REQUESTED_AT;
 use hearth_simulation::crash::{self, Change, CrashPoint};
 use hearth_simulation::invariants::all_containers;
 use hearth_simulation::{Fault, Operation};
@@ -103,6 +104,21 @@ fn failed_freeze_falls_back_to_a_stop() {
         assert!(item["warnings"].to_string().contains("no freezer"), "{item:#}");
         wait_until_ready(&mut simulation, name);
     }
+}
+
+#[test]
+fn app_is_frozen_while_its_update_is_tried() {
+    let mut simulation = frozen_home(Simulation::new(104));
+    let mut update = frozen(ledger::manifest(NEW));
+    update["metadata"]["annotations"] = json!({ TRIAL_REQUESTED_AT: "now" });
+    simulation.apply(&update);
+    wait_until(&mut simulation, "the trial", |it| {
+        ledger::last_update(it)["trial"]["awaitsDecisionSince"].is_string()
+    });
+    let run = succeed(&mut simulation, &backup("first"));
+    let item = item(&run, "app/ledger");
+    assert!(item["frozenMilliseconds"].is_number() && item["stoppedMilliseconds"].is_null(), "{item:#}");
+    assert_eq!(ledger::last_update(&simulation)["phase"], "Trying");
 }
 
 #[test]

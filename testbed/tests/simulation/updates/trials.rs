@@ -6,7 +6,9 @@ use std::time::Duration;
 use hearth_backends::volumes::DataDir;
 use hearth_engine::Query;
 use hearth_fake::Behaviour;
-use hearth_meta::labels::{PULL_REQUESTED_AT, ROLLBACK, TRIAL_ACCEPTED, TRIAL_OF, TRIAL_REQUESTED_AT};
+use hearth_meta::labels::{
+    PULL_REQUESTED_AT, RESTART_REQUESTED_AT, ROLLBACK, TRIAL_ACCEPTED, TRIAL_OF, TRIAL_REQUESTED_AT,
+};
 use hearth_simulation::SimulationError;
 use hearth_simulation::crash::{self, Change, CrashPoint};
 use hearth_simulation::invariants::all_containers;
@@ -14,7 +16,8 @@ use hearth_simulation::settle::key;
 use serde_json::{Value, json};
 
 use super::PAUSE;
-use crate::manifests::{app, with};
+use crate::manifests::{app, secret, with};
+use crate::shared_databases::user;
 use crate::simulation::Simulation;
 
 type World = hearth_simulation::Simulation;
@@ -142,6 +145,83 @@ fn update_continues_if_old_version_fails_on_copy_too() {
     let update = update(&simulation);
     assert_eq!(update["trial"]["phase"], "Inconclusive", "{update}");
     assert!(update["warnings"].to_string().contains("could not be tested on a copy"), "{update}");
+}
+
+/// Makes the new version fail only on its first copy, as inconsistent data would. Returns the copy of the second attempt.
+fn fail_once(simulation: &mut Simulation, manifest: &Value) -> Value {
+    simulation.machine.set_behaviour(&image(NEW), Behaviour::Unhealthy);
+    simulation.apply(manifest);
+    wait_until(simulation, |world| update(world)["trial"]["message"].is_string());
+    simulation.machine.reset_behaviour(&image(NEW));
+    wait_until(simulation, |world| {
+        update(world)["trial"]["awaitsDecisionSince"].is_string() && copies(world).len() == 1
+    });
+    let trial = update(simulation)["trial"].take();
+    assert!(trial["phase"] == "Passed" && trial["message"].is_null(), "{trial}");
+    copies(simulation).pop().unwrap()
+}
+
+#[test]
+fn second_attempt_gets_data_that_old_version_ran_on() {
+    let mut simulation = installed();
+    let copy = fail_once(&mut simulation, &notes(NEW, &json!({ TRIAL_REQUESTED_AT: "now" })));
+    assert_eq!([starts(&simulation, &stored(&simulation)), starts(&simulation, &copy)], ["1", "112"]);
+}
+
+#[test]
+fn copy_gets_own_database_with_dump_of_the_app() {
+    let with_database = |tag: &str, annotations: &Value| {
+        let spec = user("notes", "PostgreSQL", 17)["spec"].take();
+        with(notes(tag, annotations), &json!({ "databases": spec["databases"], "values": spec["values"] }))
+    };
+    let mut simulation = installed();
+    simulation.apply(&secret("sesame"));
+    simulation.apply(&with_database(OLD, &json!({})));
+    simulation.settle();
+    // Only the dump job mounts the directory that the copy gets.
+    simulation.machine.write_on_start("postgres:17", "jobs", "x");
+    let copy = fail_once(&mut simulation, &with_database(NEW, &json!({ TRIAL_REQUESTED_AT: "now" })));
+    let live = stored(&simulation);
+    let jobs = |world: &World, app: &Value, path: &str| {
+        world.machine.read_data(&directory(app, path)).remove("jobs")
+    };
+    assert_eq!(jobs(&simulation, &live, "db@trial").as_deref(), Some("x"));
+    assert_eq!(jobs(&simulation, &copy, "db@dump").as_deref(), Some("xx"));
+    let databases = simulation.store().list(&Query::of_kind("Database")).items;
+    assert_eq!(databases.len(), 2);
+    for field in ["account", "network"] {
+        assert_ne!(databases[0].spec()[field], databases[1].spec()[field]);
+    }
+
+    let cancel = json!({ TRIAL_REQUESTED_AT: "now", ROLLBACK: live["status"]["revision"] });
+    simulation.apply(&with_database(NEW, &cancel));
+    finish(&mut simulation);
+    simulation.settle();
+    assert_eq!(jobs(&simulation, &live, "db@trial"), None);
+    let databases = simulation.store().list(&Query::of_kind("Database")).items;
+    assert_eq!(Vec::from_iter(databases.iter().map(|it| &it.spec()["network"])), ["notes"]);
+}
+
+#[test]
+fn trial_without_disk_space_has_no_result() {
+    let mut simulation = installed();
+    simulation.machine.set_disk_full(&directory(&stored(&simulation), "data"), true);
+    simulation.apply(&notes(NEW, &json!({ TRIAL_REQUESTED_AT: "now" })));
+    wait_until(&mut simulation, |world| {
+        update(world)["trial"]["phase"] == "Inconclusive" && copies(world).is_empty()
+    });
+    let trial = update(&simulation)["trial"].take();
+    assert!(trial["message"].to_string().contains("not enough disk space"), "{trial}");
+    assert_eq!(starts(&simulation, &stored(&simulation)), OLD);
+}
+
+#[test]
+fn app_restarts_while_trial_waits_for_decision() {
+    let mut simulation = installed();
+    try_manually(&mut simulation);
+    simulation.apply(&notes(NEW, &json!({ TRIAL_REQUESTED_AT: "now", RESTART_REQUESTED_AT: "now" })));
+    wait_until(&mut simulation, |world| starts(world, &stored(world)) == "11");
+    assert!(update(&simulation)["trial"]["awaitsDecisionSince"].is_string());
 }
 
 #[test]

@@ -76,6 +76,17 @@ async fn finds_new_build_and_never_hides_failed_check() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn tried_update_is_installed_once_it_is_accepted() {
+    let server = with_app(IMAGE).await;
+    expect(&server, "upgrade notes --accept", Exit::Conflict, &["has no trial", "--try"]).await;
+    let trial = upgrade_to(&server, "example/notes:2") + " --try";
+    expect(&server, &trial, Exit::Done, &["works on a copy", "--accept"]).await;
+    expect(&server, "get app/notes -o jsonpath={.status.update.phase}", Exit::Done, &["Trying"]).await;
+    expect(&server, "upgrade notes --accept", Exit::Done, &["to version 2 succeeded"]).await;
+    server.running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn second_rollback_brings_newer_data_back() {
     let server = with_app(IMAGE).await;
     let state = state_dir(&server).await;

@@ -95,6 +95,9 @@ pub(in crate::apps::app) struct Transaction {
     /// The trial of `to` on a copy of the data; `None` if the transaction has none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) trial: Option<TrialStatus>,
+    /// Whether the trial repeats the new version, on the data that the old version has worked with.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_second_attempt: bool,
     /// The database changes that the existing data would not survive without a migration.
     pub(super) hazards: Vec<UpdateHazard>,
     /// The PostgreSQL services whose indexes are rebuilt, because their base system changes.
@@ -149,6 +152,7 @@ impl Transaction {
             restore_from: None,
             needs_repair_if_reverted: false,
             trial: None,
+            is_second_attempt: false,
             hazards: Vec::new(),
             reindexed: Vec::new(),
             failing_before: Vec::new(),
@@ -263,6 +267,11 @@ impl Journal {
     /// Whether an update or a rollback is in progress, with or without a snapshot.
     pub(in crate::apps) fn has_transaction(&self) -> bool {
         self.transaction.is_some()
+    }
+
+    /// Whether an update is being tried on a copy. The app itself then works as if there were no update.
+    pub(in crate::apps::app) fn is_trying(&self) -> bool {
+        self.transaction.as_ref().is_some_and(|it| it.stage == Stage::Trying)
     }
 
     /// Whether users are kept out of the app, because its data may still be rolled back.

@@ -28,6 +28,29 @@ const MAX_BYTES: usize = 128 << 10;
 /// The app is down, so a stalled log must not delay the rollback for long.
 const READ_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// How many of a log's last lines may explain a failure. A stack trace can follow the error.
+const FINAL_LINES: usize = 60;
+/// What common runtimes and download tools report without a network, in lowercase.
+const NETWORK_ERRORS: [&str; 14] = [
+    "bad address",
+    "could not resolve",
+    "dns error",
+    "eai_again",
+    "enetunreach",
+    "enotfound",
+    "failure in name resolution",
+    "getaddrinfo",
+    "name or service not known",
+    "network is unreachable",
+    "no such host",
+    "server misbehaving",
+    "temporary failure resolving",
+    "unknownhostexception",
+];
+/// The words that precede the hostname in such an error.
+const BEFORE_HOST: [&str; 8] =
+    ["address", "eai_again", "enotfound", "for", "host", "lookup", "name", "unknownhostexception"];
+
 /// The end of each service's log, by service name. Every line starts with its timestamp.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::apps::app) struct SavedLogs(BTreeMap<String, String>);
@@ -40,6 +63,26 @@ impl SavedLogs {
     pub(super) fn services(&self) -> Vec<String> {
         self.0.keys().cloned().collect()
     }
+
+    /// Whether a service could not reach a host shortly before its log ends. The app's own `services` don't count, because
+    /// the name of a crashed service does not resolve either.
+    pub(super) fn ends_with_network_error(&self, services: &[&str]) -> bool {
+        let mut lines = self.0.values().flat_map(|log| log.lines().rev().take(FINAL_LINES));
+        lines.any(|line| is_network_error(&line.to_lowercase(), services))
+    }
+}
+
+fn is_network_error(line: &str, services: &[&str]) -> bool {
+    let words = line.split(|c: char| !c.is_alphanumeric() && !"._-".contains(c));
+    let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
+    // Java prints the exception's package too.
+    let precedes_host = |word: &str| word.rsplit('.').next().is_some_and(|last| BEFORE_HOST.contains(&last));
+    // Whole words are compared, because `ModuleNotFoundError` contains `enotfound`.
+    let is_reported = |error: &str| {
+        line.match_indices(error).any(|(start, _)| !line[..start].ends_with(char::is_alphanumeric))
+    };
+    NETWORK_ERRORS.into_iter().any(is_reported)
+        && !words.windows(2).any(|pair| precedes_host(pair[0]) && services.contains(&pair[1]))
 }
 
 impl fmt::Debug for SavedLogs {
@@ -120,7 +163,25 @@ fn format_line(line: &LogLine, since: Timestamp) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{LogLine, Timestamp, last_lines};
+    use super::{FINAL_LINES, LogLine, SavedLogs, Timestamp, last_lines};
+
+    #[test]
+    fn network_error_must_be_recent_and_name_another_host() {
+        let old = format!("Network is unreachable\n{}", "working\n".repeat(FINAL_LINES));
+        for (log, expected) in [
+            ("curl: (6) Could not resolve host: example.org", true),
+            ("Error: getaddrinfo EAI_AGAIN example.org\n    at lookup", true),
+            ("dial tcp: lookup example.org on 127.0.0.11:53: server misbehaving", true),
+            ("java.net.UnknownHostException: example.org", true),
+            ("java.net.UnknownHostException: db", false),
+            ("dial tcp: lookup db on 127.0.0.11:53: server misbehaving", false),
+            ("ModuleNotFoundError: No module named 'notes'", false),
+            (old.as_str(), false),
+        ] {
+            let logs = SavedLogs([("server".to_owned(), log.to_owned())].into());
+            assert_eq!(logs.ends_with_network_error(&["db", "server"]), expected, "{log}");
+        }
+    }
 
     #[test]
     fn keeps_newest_lines_and_cuts_long_ones_between_words() {

@@ -3,9 +3,13 @@
 //!
 //! ```text
 //! NewVersion -+-> Passed
-//!             +-> OldVersion -+-> Failed         the old version works on a copy, so the new version is held
-//!                             +-> Inconclusive   neither works there, so the update continues with its snapshot
+//!             +-> OldVersion -+-> NewVersion -+-> Passed
+//!                             |               +-> Failed   the new version is held
+//!                             +-> Inconclusive             the update continues with its snapshot
 //! ```
+//!
+//! A copy of a running app may be inconsistent, so one failure proves nothing. The second attempt gets the data with which
+//! the old version has just worked, after that version has stopped, as in the real update.
 //!
 //! Each run is a temporary App, built in [`copies`], which gets its data in [`fill`]. Shared databases are copied as
 //! [`dumps`]. The journal alone decides which copy may exist, so any other copy is deleted, also after a crash.
@@ -25,6 +29,7 @@ use super::logs::SavedLogs;
 use super::machine::Stage;
 use super::refusal::find_refusal;
 use super::stages::{Work, steps, while_serving};
+use crate::apps::app::hold::has_stopped;
 use crate::apps::app::observe::{AppObservation, Source};
 use crate::apps::app::step::AppStep;
 use crate::support::typed::ResourceExt;
@@ -34,6 +39,7 @@ mod dumps;
 mod fill;
 
 pub(in crate::apps::app) use copies::{TrialObservation, origin_of, plan, watch};
+pub(in crate::apps::app) use dumps::needed_jobs;
 
 /// How long a copy may exist before its version starts. Copying a large database to a slow disk takes hours.
 const PREPARATION_LIMIT: SignedDuration = SignedDuration::from_hours(8);
@@ -84,6 +90,10 @@ pub(super) fn work(
     if let Some(work) = await_removal(desired, observed) {
         return work;
     }
+    if trial.phase == TrialPhase::OldVersion && may_need_network(transaction, target) {
+        let cause = text!(TrialNeedsNetwork, "its log shows that it may need the network to start");
+        return decide(give_up(transaction.clone(), cause, desired.now), observed);
+    }
     let source = match (trial.phase, &observed.updates.fallback) {
         (TrialPhase::NewVersion, _) => target,
         (TrialPhase::OldVersion, Some(old)) => old,
@@ -107,7 +117,10 @@ pub(super) fn work(
         Run::Pending(work) => return work,
         Run::Works if is_new => pass(next, desired.now, observed),
         Run::Works => {
-            let cause = trial.message.clone().unwrap_or_default();
+            let trial = TrialStatus { phase: TrialPhase::NewVersion, ..trial };
+            Transaction { trial: Some(trial), is_second_attempt: true, ..next }
+        }
+        Run::Fails(cause) if is_new && next.is_second_attempt => {
             transaction.trial = Some(TrialStatus { phase: TrialPhase::Failed, ..trial });
             return Work::Failed(text!(
                 TrialFailed,
@@ -135,6 +148,14 @@ pub(super) fn work(
     decide(next, observed)
 }
 
+/// Whether the new version has failed to reach a host that the app itself may reach, such as for a download.
+fn may_need_network(transaction: &Transaction, target: &Source) -> bool {
+    let permissions = &target.desired.object.spec.permissions;
+    let services = transaction.to.images.keys().map(String::as_str);
+    (permissions.internet || !permissions.apps.is_empty())
+        && transaction.logs.ends_with_network_error(&Vec::from_iter(services))
+}
+
 fn has_other_permissions(target: &Source, observed: &AppObservation) -> bool {
     let permissions = &target.desired.object.spec.permissions;
     observed.updates.fallback.as_ref().is_some_and(|old| old.desired.object.spec.permissions != *permissions)
@@ -149,10 +170,11 @@ fn pass(mut transaction: Transaction, now: Timestamp, observed: &AppObservation)
     let awaits_decision = is_requested(&transaction);
     let copy = observed.updates.trial.current.as_ref().filter(|_| awaits_decision);
     if let Some(trial) = &mut transaction.trial {
-        trial.phase = TrialPhase::Passed;
+        (trial.phase, trial.message) = (TrialPhase::Passed, None);
         trial.awaits_decision_since = awaits_decision.then_some(Time(now));
         trial.url = copy.and_then(|copy| copy.app.status.as_ref()?.url.clone());
     }
+    transaction.logs = SavedLogs::default();
     transaction
 }
 
@@ -211,6 +233,9 @@ fn await_removal(desired: &Desired<App>, observed: &AppObservation) -> Option<Wo
 /// Runs the version of the trial's current phase on a copy.
 fn run(transaction: &Transaction, source: &Source, desired: &Desired<App>, observed: &AppObservation) -> Run {
     let Some(copy) = &observed.updates.trial.current else {
+        if let Some(run) = transaction.is_second_attempt.then(|| stop_base(desired, observed)).flatten() {
+            return run;
+        }
         return match dumps::run(transaction, desired, observed) {
             Work::Done => Run::Pending(steps(Vec::from_iter(
                 copies::build(transaction, source)
@@ -248,14 +273,9 @@ fn run(transaction: &Transaction, source: &Source, desired: &Desired<App>, obser
             None => after(created(&copy.app.metadata.creation_timestamp).unwrap_or(now), PREPARATION_LIMIT),
         };
         if now >= deadline {
-            let cause = text!(TrialTimedOut, "the copy was not ready in time");
-            return Run::Impossible(cause.followed_by(": ", message));
+            return Run::Impossible(describe_timeout().followed_by(": ", message));
         }
-        return Run::Pending(wait(
-            text!(PreparingTrialCopy, "Preparing a copy of the app"),
-            deadline,
-            observed,
-        ));
+        return Run::Pending(await_copy(deadline, observed));
     };
     // The notes restart the deadlines after an outage, but they stand still while the app itself is stopped.
     let is_running = desired.object.spec.state == Power::Running;
@@ -269,6 +289,34 @@ fn run(transaction: &Transaction, source: &Source, desired: &Desired<App>, obser
         Health::Failed(cause) => Run::Fails(cause),
         Health::Undecided(until) => Run::Pending(wait(describe(transaction).capitalized(), until, observed)),
     }
+}
+
+/// Stops the old version's copy, whose data the second attempt gets. Returns `None` once that copy has stopped.
+fn stop_base(desired: &Desired<App>, observed: &AppObservation) -> Option<Run> {
+    let Some(base) = &observed.updates.trial.base else {
+        return Some(Run::Impossible(fill::describe_error(fill::BASE_DELETED)));
+    };
+    if base.app.spec.state == Power::Running {
+        return Some(Run::Pending(steps(vec![AppStep::StopTrialCopy { name: base.app.name().to_owned() }])));
+    }
+    if base.children.containers.iter().all(|it| has_stopped(it)) {
+        return None;
+    }
+    let created = base.app.metadata.creation_timestamp.as_ref().map_or(desired.now, |time| time.0);
+    let deadline = after(desired.counted_from(created), PREPARATION_LIMIT);
+    Some(if desired.now < deadline {
+        Run::Pending(await_copy(deadline, observed))
+    } else {
+        Run::Impossible(describe_timeout())
+    })
+}
+
+fn await_copy(deadline: Timestamp, observed: &AppObservation) -> Work {
+    wait(text!(PreparingTrialCopy, "Preparing a copy of the app"), deadline, observed)
+}
+
+fn describe_timeout() -> Text {
+    text!(TrialTimedOut, "the copy was not ready in time")
 }
 
 fn is_in_phase(transaction: &Transaction, phase: TrialPhase) -> bool {

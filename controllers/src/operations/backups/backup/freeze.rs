@@ -8,6 +8,7 @@ use std::time::Duration;
 use hearth_backends::transfers::{DumpJob, FREEZE_LIMIT, FreezeFailure, FreezeReport, Seal, Transfer, Work};
 use hearth_engine::Store;
 use hearth_engine::store::EventKind;
+use hearth_kinds::app::UpdatePhase;
 use hearth_kinds::backup::{ItemPhase, ItemStatus};
 use hearth_kinds::container::ContainerType;
 use hearth_kinds::{App, Backup, Container, Power};
@@ -16,7 +17,7 @@ use hearth_meta::{Text, text};
 
 use super::app::{check_may_stay_stopped, record_event, warn};
 use crate::apps::app::database_directory;
-use crate::apps::app::databases::{is_job, is_save, list_containers};
+use crate::apps::app::databases::{is_job, is_save, is_trial_dump, list_containers};
 use crate::apps::app::freeze::find_dumped_database;
 use crate::apps::app::hold::is_running;
 use crate::hold::Requests;
@@ -113,10 +114,11 @@ fn is_busy(store: &Store, app: &App, backup: &Backup) -> bool {
         false => {
             container.spec.r#type == ContainerType::Job
                 && is_running(container)
+                && !is_trial_dump(container)
                 && find_dumped_database(container, backup.uid()).is_none()
         }
     };
-    update.is_some_and(|update| !update.phase.is_finished())
+    update.is_some_and(|update| !update.phase.is_finished() && update.phase != UpdatePhase::Trying)
         || !Requests::load(store, app.uid()).are_only_live_backups()
         || list_containers(store, app.uid()).iter().any(is_unfinished)
 }

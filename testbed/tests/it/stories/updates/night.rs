@@ -60,6 +60,7 @@ async fn install_automatic(server: &TestServer, name: &str, image: &str) -> Note
     app["spec"]["compose"] = app["spec"]["compose"].as_str().unwrap().replace("\"1s\"", "\"4s\"").into();
     app["spec"]["updates"] =
         json!({ "policy": "Auto", "minimumAgeDays": 0, "window": { "start": "00:00", "end": "06:00" } });
+    // The copy of a trial gets no photos, so the failing versions pass their trial and fail only on the app's data.
     server.apply(&app).await;
     Notebook::fill(server, name).await
 }

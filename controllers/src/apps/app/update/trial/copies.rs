@@ -9,7 +9,7 @@ use hearth_engine::controller::{Desired, Plan, StepError, Unavailable, Watch, co
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::access::Audience;
 use hearth_kinds::app::TrialPhase;
-use hearth_kinds::{Access, App, DataPolicy};
+use hearth_kinds::{Access, App, AppSpec, DataPolicy, Power};
 use hearth_meta::labels::{PACKAGE_VERSION, RESTORE_TEST, TRIAL_OF, TRIAL_PREVIEW};
 use hearth_meta::node::{node_of, set_node};
 use hearth_meta::{ObjectMeta, Reason, Text};
@@ -34,6 +34,8 @@ const MAX_ORIGIN_NAME: usize = 17;
 pub(in crate::apps::app) struct TrialObservation {
     /// The copy that the journal calls for, once it exists.
     pub(super) current: Option<TrialCopy>,
+    /// The old version's copy, until the second attempt has got its data from it.
+    pub(super) base: Option<TrialCopy>,
     /// All other copies, including those that are being deleted.
     pub(super) obsolete: Vec<Arc<Object>>,
     /// Whether this app is a copy whose origin was deleted.
@@ -56,14 +58,19 @@ impl TrialObservation {
         let has_lost_origin = origin_of(&desired.object.metadata).is_some_and(is_lost);
         let mut observed = Self { has_lost_origin, ..Self::default() };
         let wanted = journal.transaction.as_ref().and_then(wanted_uid);
+        let stored = wanted.as_deref().and_then(|uid| store.by_uid(uid));
+        let is_filled = stored.and_then(|it| it.typed::<App>().ok()).is_some_and(|it| fill::is_filled(&it));
+        let base = journal.transaction.as_ref().and_then(base_uid).filter(|_| !is_filled);
         for copy in list(store, desired.namespace(), desired.uid()) {
-            if wanted.as_deref() != Some(copy.uid()) || copy.is_terminating() {
+            let is_base = base.as_deref() == Some(copy.uid());
+            if !is_base && wanted.as_deref() != Some(copy.uid()) || copy.is_terminating() {
                 observed.obsolete.push(copy);
                 continue;
             }
             let app = Arc::new(copy.typed::<App>().map_err(Unavailable)?);
             let children = Children::read(list_children(store, &Desired::timeless(Arc::clone(&app))))?;
-            observed.current = Some(TrialCopy { app, children });
+            let slot = if is_base { &mut observed.base } else { &mut observed.current };
+            *slot = Some(TrialCopy { app, children });
         }
         Ok(observed)
     }
@@ -96,16 +103,29 @@ pub(super) fn derive_uid(seed: &str) -> String {
     format!("{}-{}-8{}-8{}-{}", &hash[..8], &hash[8..12], &hash[13..16], &hash[17..20], &hash[20..])
 }
 
-/// Returns the UID of the only copy that may exist now.
+/// Returns the UID of the only copy that may run now.
 pub(super) fn wanted_uid(transaction: &Transaction) -> Option<String> {
     let trial = transaction.trial.as_ref().filter(|_| transaction.stage == Stage::Trying)?;
+    let new = if transaction.is_second_attempt { "second" } else { "new" };
     let version = match trial.phase {
-        TrialPhase::NewVersion => "new",
-        TrialPhase::Passed if trial.awaits_decision_since.is_some() => "new",
+        TrialPhase::NewVersion => new,
+        TrialPhase::Passed if trial.awaits_decision_since.is_some() => new,
         TrialPhase::OldVersion => "old",
         TrialPhase::Passed | TrialPhase::Failed | TrialPhase::Inconclusive => return None,
     };
-    Some(derive_uid(&format!("{} {} {version}", trial.id, transaction.to.source)))
+    uid_of(transaction, version)
+}
+
+/// Returns the UID of the old version's copy during the second attempt, which gets that copy's data.
+pub(super) fn base_uid(transaction: &Transaction) -> Option<String> {
+    let is_needed = transaction.is_second_attempt
+        && transaction.stage == Stage::Trying
+        && super::is_in_phase(transaction, TrialPhase::NewVersion);
+    uid_of(transaction, "old").filter(|_| is_needed)
+}
+
+fn uid_of(transaction: &Transaction, version: &str) -> Option<String> {
+    Some(derive_uid(&format!("{} {} {version}", transaction.trial.as_ref()?.id, transaction.to.source)))
 }
 
 /// Builds the copy that runs the version in `source`.
@@ -150,6 +170,17 @@ pub(in crate::apps::app) fn plan(desired: &Desired<App>, observed: &AppObservati
 }
 
 impl AppController {
+    pub(in crate::apps::app) async fn stop_trial_copy(
+        &self,
+        name: &str,
+        desired: &Desired<App>,
+    ) -> Result<(), StepError> {
+        let key = Key::of::<App>(desired.namespace(), name);
+        let stop = |spec: &mut AppSpec| spec.state = Power::Stopped;
+        let written = self.store.update_spec::<App>(&key, &WriteOptions::controller("app"), stop).await;
+        written.map(drop).map_err(write_failed)
+    }
+
     /// Creates a copy. If the App is rejected, for example because its compose file needs a device, the trial ends.
     pub(in crate::apps::app) async fn start_trial(
         &self,

@@ -3,6 +3,7 @@
 //! Each dump goes into a temporary Volume, because the app would load a dump from its own directory at its next start.
 //! The copy gets that Volume's content as the database's directory, and loads it into a database of its own.
 
+use hearth_engine::Object;
 use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_kinds::app::TrialPhase;
 use hearth_kinds::container::NetworkLink;
@@ -11,11 +12,13 @@ use hearth_meta::labels::{SERVICE, TRIAL_OF};
 use hearth_meta::{Reason, Summary, text};
 
 use super::{CREATION_LIMIT, PREPARATION_LIMIT, after, is_in_phase};
-use crate::apps::app::databases::{database_directory, describe_exit, is_job, service_name};
+use crate::apps::app::databases::{
+    TRIAL_SCRIPT_NAME, database_directory, describe_exit, is_job, is_trial_dump, service_name,
+};
 use crate::apps::app::observe::AppObservation;
 use crate::apps::app::plan::{apply_changed, plan_source};
 use crate::apps::app::update::journal::Transaction;
-use crate::apps::app::update::stages::{Work, steps};
+use crate::apps::app::update::stages::{Work, steps, while_serving};
 use crate::support::typed::ResourceExt;
 
 /// Runs after the functions of `databases.sh`, and leaves the database's comment alone.
@@ -30,11 +33,25 @@ pub(super) fn is_dump(volume: &Volume) -> bool {
     volume.metadata.labels.as_ref().is_some_and(|all| all.contains_key(TRIAL_OF))
 }
 
+/// Whether the trial is at its first copy. Later copies get the same dumps.
+fn is_first_run(transaction: &Transaction) -> bool {
+    is_in_phase(transaction, TrialPhase::NewVersion) && !transaction.is_second_attempt
+}
+
+/// Returns the dump jobs that must not be deleted yet, although the app does not declare them.
+pub(in crate::apps::app) fn needed_jobs(observed: &AppObservation) -> Vec<Object> {
+    let updates = &observed.updates;
+    let is_dumping = updates.journal.is_trying()
+        && updates.journal.transaction.as_ref().is_some_and(is_first_run)
+        && updates.trial.current.is_none();
+    let jobs = observed.children.containers.iter().filter(|it| is_dumping && is_trial_dump(it));
+    jobs.map(|job| Object::from_typed(&Container::clone(job))).collect()
+}
+
 /// Runs the dump jobs. Afterwards they are deleted, like every Container that the app does not declare.
 pub(super) fn run(transaction: &Transaction, desired: &Desired<App>, observed: &AppObservation) -> Work {
     let (Some(rendering), children) = (observed.rendering(), &observed.children) else { return Work::Done };
-    if is_in_phase(transaction, TrialPhase::OldVersion) {
-        // The old version gets the same dumps as the new one.
+    if !is_first_run(transaction) {
         return Work::Done;
     }
     for request in rendering.app().spec.databases.iter().filter(|request| request.engine.is_shared()) {
@@ -84,7 +101,7 @@ pub(super) fn run(transaction: &Transaction, desired: &Desired<App>, observed: &
             );
         }
         let wait = Wait::new(Reason::Applying, text!(DumpingForTrial, "Dumping the database for a trial"));
-        return Work::Pending(Plan::wait(wait.on(vec![job.reference()]).until(deadline)));
+        return while_serving(Plan::wait(wait.on(vec![job.reference()]).until(deadline)), observed);
     }
     Work::Done
 }
@@ -96,7 +113,7 @@ fn job_spec(prepared: &Container, volume: &str) -> ContainerSpec {
     let words = |words: &[&str]| Some(Vec::from_iter(words.iter().map(|word| (*word).to_owned())));
     let link = |link: &NetworkLink| NetworkLink { aliases: Vec::new(), address: None, ..link.clone() };
     ContainerSpec {
-        entrypoint: words(&["sh", "-c", include_str!("../../databases.sh"), "hearth-trial-dump"]),
+        entrypoint: words(&["sh", "-c", include_str!("../../databases.sh"), TRIAL_SCRIPT_NAME]),
         command: words(&["eval", SCRIPT]),
         networks: spec.networks.iter().map(link).collect(),
         power: Power::Running,

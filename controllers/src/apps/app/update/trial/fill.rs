@@ -18,7 +18,7 @@ use hearth_kinds::core::Secret;
 use hearth_kinds::{App, Volume};
 use hearth_meta::{Reason, Text, Time, text};
 
-use super::copies::{derive_uid, origin_of, wanted_uid};
+use super::copies::{base_uid, derive_uid, origin_of, wanted_uid};
 use super::{dumps, is_in_phase};
 use crate::apps::app::AppController;
 use crate::apps::app::act::write_failed;
@@ -40,6 +40,7 @@ const ERROR: &str = "hearth.dev/trial-error";
 const COPIED: &str = "Copied";
 const NO_ROOM: &str = "NoRoom";
 const FAILED: &str = "Failed";
+pub(super) const BASE_DELETED: &str = "the current version's copy was deleted";
 
 enum Filling {
     Copied,
@@ -60,12 +61,12 @@ pub(super) fn find_failure(copy: &App) -> Option<Text> {
     match annotation(copy, RESULT)? {
         COPIED => None,
         NO_ROOM => Some(text!(TrialWithoutRoom, "there is not enough disk space")),
-        _ => Some(text!(
-            TrialDataNotCopied,
-            "the data could not be copied: {error}",
-            error = Text::detail(annotation(copy, ERROR).unwrap_or_default())
-        )),
+        _ => Some(describe_error(annotation(copy, ERROR).unwrap_or_default())),
     }
+}
+
+pub(super) fn describe_error(error: &str) -> Text {
+    text!(TrialDataNotCopied, "the data could not be copied: {error}", error = Text::detail(error))
 }
 
 impl AppController {
@@ -117,17 +118,42 @@ impl AppController {
         files.insert(RECORD.to_owned(), record(&copy.object, &Origin::of(&self.store, &copy.object), &[]));
         self.files.save_files(copy.uid(), &files).await.map_err(step_error)?;
         self.copy_secrets(&source.desired.object, copy).await?;
+        let base = match base_uid(&transaction) {
+            None => origin.clone(),
+            Some(uid) => match self.store.by_uid(&uid).and_then(|base| base.typed::<App>().ok()) {
+                Some(base) => Desired::timeless(Arc::new(base)),
+                None => return Ok(Filling::Failed(BASE_DELETED.to_owned())),
+            },
+        };
+        self.copy_directories(version, (&origin, &base), copy).await
+    }
+
+    /// Gives the copy the origin's database dumps, and the other data directories of `base`.
+    async fn copy_directories(
+        &self,
+        version: &Version,
+        (origin, base): (&Desired<App>, &Desired<App>),
+        copy: &Desired<App>,
+    ) -> Result<Filling, StepError> {
         let unavailable = |error: Unavailable| StepError::new(Reason::BackendUnavailable, error.0);
-        let children = Children::read(list_children(&self.store, &origin)).map_err(unavailable)?;
+        let children = Children::read(list_children(&self.store, base)).map_err(unavailable)?;
         let directories = list_directories(version, &children, copy);
         let volume = |it: &LiveDirectory| {
             (Key::of::<Volume>(copy.namespace(), child_name(copy.name(), &it.path)), it.marker.clone())
         };
         let volumes = Vec::from_iter(directories.iter().map(volume));
-        if volumes.is_empty() {
-            return Ok(Filling::Copied);
+        let (dumped, others): (Vec<_>, Vec<_>) =
+            directories.into_iter().partition(|it| base.uid() != origin.uid() && it.source_path != it.path);
+        // A snapshot is no orphan while an object has its UID, so these take the UIDs of the copy and of a dump's Volume.
+        let mut result = self.copy_data(copy.uid(), (base.uid(), others), copy).await;
+        if !dumped.is_empty() && matches!(result, Ok(Filling::Copied)) {
+            let own = Children::read(list_children(&self.store, origin)).map_err(unavailable)?;
+            let Some(dump) = own.volumes.iter().find(|it| dumps::is_dump(it)) else {
+                return Ok(Filling::Failed("the database dump was deleted".to_owned()));
+            };
+            result = self.copy_data(dump.uid(), (origin.uid(), dumped), copy).await;
         }
-        match self.copy_data(LiveSource { instance: origin.uid().to_owned(), directories }, copy).await {
+        match result {
             Ok(Filling::Copied) => {
                 // The Volumes that the copy creates must be those that the markers name.
                 let unowned = volumes.into_iter().filter(|(_, uid)| self.store.by_uid(uid).is_none());
@@ -156,9 +182,17 @@ impl AppController {
         Ok(())
     }
 
-    async fn copy_data(&self, source: LiveSource, copy: &Desired<App>) -> Result<Filling, BackendError> {
-        // The snapshot has the UID of the copy, so that it is no orphan while the copy exists.
-        let id = SnapshotId { instance: copy.uid().to_owned(), uid: copy.uid().to_owned() };
+    async fn copy_data(
+        &self,
+        snapshot: &str,
+        (instance, directories): (&str, Vec<LiveDirectory>),
+        copy: &Desired<App>,
+    ) -> Result<Filling, BackendError> {
+        if directories.is_empty() {
+            return Ok(Filling::Copied);
+        }
+        let source = LiveSource { instance: instance.to_owned(), directories };
+        let id = SnapshotId { instance: copy.uid().to_owned(), uid: snapshot.to_owned() };
         if self.snapshots.inspect(&id).await?.is_none() {
             let whole = source.directories.iter().filter(|directory| directory.only.is_empty());
             let paths = Vec::from_iter(whole.map(|directory| directory.source_path.clone()));
