@@ -80,9 +80,11 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         http_port: config.edge_http_port,
         https_port: config.edge_https_port,
         admin,
+        holds: bundle::HOLDS_IN_CONTAINER.to_owned(),
     };
     let certificates = Arc::new(WebAuthority::new(&config.data_dir));
-    let caddy = hearth_caddy::Caddy::new(socket, listen, certificates)?;
+    let holds = proxy_folder(config).with_file_name(bundle::HOLDS_DATA_DIR);
+    let caddy = hearth_caddy::Caddy::new(socket, holds, listen, certificates)?;
     if let Some(socket) = &config.agent {
         return Ok(backends_of_agent(config, Client::new(socket), docker, caddy));
     }

@@ -1,7 +1,7 @@
 //! The gates at which requests wait during maintenance, in Caddy's JSON, and the flag files that close them.
 //!
 //! A gate is the first handler of its route. Caddy looks for the flag on each request, so a hold needs no reload. The
-//! flags are empty files next to the admin socket. They have no subfolder, which Caddy could replace with a symlink.
+//! flags are empty files in a folder that Caddy can only read.
 
 use std::collections::BTreeSet;
 use std::io::ErrorKind;
@@ -22,9 +22,7 @@ use crate::visitor::{SCHEME, VISITOR};
 const FLAG_PREFIX: &str = "hold-";
 
 fn handler(gate: &Gate, listen: &Listen) -> Value {
-    let admin_socket = listen.admin.trim_start_matches(SOCKET_PREFIX);
-    let folder = admin_socket.rsplit_once('/').map_or("/", |(folder, _)| folder);
-    let flag = json!({ "root": folder, "try_files": [format!("/{FLAG_PREFIX}{}", gate.route_id)] });
+    let flag = json!({ "root": listen.holds, "try_files": [format!("/{FLAG_PREFIX}{}", gate.route_id)] });
     let unavailable = |html: &str| {
         let mut response = page(503, html);
         response["headers"]["Retry-After"] = json!([RETRY_AFTER_SECONDS.to_string()]);
@@ -151,7 +149,6 @@ pub(crate) async fn write_flags(folder: &Path, ids: &BTreeSet<String>) -> std::i
         }
     }
     for id in ids.difference(&existing) {
-        // Unlike `create`, this never follows a symlink.
         tokio::fs::OpenOptions::new().write(true).create_new(true).open(path(id)).await?;
     }
     tokio::fs::File::open(folder).await?.sync_all().await

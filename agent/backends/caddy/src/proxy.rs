@@ -39,7 +39,7 @@ pub trait Certificates: Send + Sync {
 #[derive(Clone)]
 pub struct Caddy {
     client: Client,
-    /// The folder of the admin socket, which also has the flags of holds.
+    /// The path of [`Listen::holds`] in this process's file system.
     folder: PathBuf,
     listen: Listen,
     certificates: Arc<dyn Certificates>,
@@ -48,13 +48,15 @@ pub struct Caddy {
 
 impl Caddy {
     /// Connects to the admin API at `socket`. Caddy need not run yet, and needs no configuration: started with
-    /// `CADDY_ADMIN=unix/<socket>` it waits for [`Proxy::reset`].
+    /// `CADDY_ADMIN=unix/<socket>` it waits for [`Proxy::reset`]. The flags of holds are written to `holds`, which Caddy
+    /// must see at [`Listen::holds`].
     ///
     /// # Errors
     ///
     /// [`BackendError::Failed`] if no HTTP client can be created.
     pub fn new(
         socket: impl AsRef<Path>,
+        holds: impl AsRef<Path>,
         listen: Listen,
         certificates: Arc<dyn Certificates>,
     ) -> Result<Self, BackendError> {
@@ -68,7 +70,7 @@ impl Caddy {
             .map_err(|error| {
                 BackendError::Failed(format!("cannot create a client for the proxy: {}", error_chain(&error)))
             })?;
-        let folder = socket.as_ref().parent().map(Path::to_owned).unwrap_or_default();
+        let folder = holds.as_ref().to_owned();
         Ok(Self { client, folder, listen, certificates, host: None })
     }
 

@@ -34,6 +34,8 @@ pub struct Listen {
     pub https_port: u16,
     /// For Hearth's requests, as a path in Caddy's own file system, such as `unix//run/hearth/admin.sock`.
     pub admin: String,
+    /// The folder with the flags of holds, as a path in Caddy's own file system.
+    pub holds: String,
 }
 
 impl Listen {

@@ -15,9 +15,12 @@ pub(crate) const INSTANCE: &str = "caddy";
 
 pub(super) const ENV: &[(&str, &str)] = &[
     ("CADDY_ADMIN", "unix//run/hearth/admin.sock|0666"),
-    ("XDG_DATA_HOME", "/data"),
+    ("XDG_DATA_HOME", "/config"),
     ("XDG_CONFIG_HOME", "/config"),
 ];
+
+/// The path of each mount, and whether it is read-only. `/data` has the flags that make requests wait.
+const MOUNTS: [(&str, bool); 2] = [("/data", true), ("/run/hearth", false)];
 
 pub(super) fn is_proxy(container: &Object) -> bool {
     container.key() == Key::of::<Container>(SYSTEM, "caddy")
@@ -52,6 +55,6 @@ pub(super) fn is_standard(spec: &ContainerSpec, image: &str) -> bool {
     };
     *spec == standard
         && spec.image.digest == image
-        && spec.mounts.iter().map(|mount| &mount.path).eq(["/data", "/run/hearth"])
+        && spec.mounts.iter().map(|mount| (mount.path.as_str(), mount.read_only)).eq(MOUNTS)
         && spec.tmpfs.iter().map(|tmpfs| &tmpfs.path).eq(["/config"])
 }

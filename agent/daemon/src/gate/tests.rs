@@ -153,11 +153,17 @@ fn server_cannot_choose_what_runs_in_the_proxy() {
         proxy::ENV.iter().map(|(name, value)| json!({ "name": name, "value": value })).collect();
     let standard = json!({
         "image": { "ref": "caddy", "digest": "sha256:a" }, "env": env, "tmpfs": [{ "path": "/config" }],
-        "mounts": [{ "volume": "data", "path": "/data" }, { "volume": "run", "path": "/run/hearth" }],
+        "mounts": [
+            { "volume": "data", "path": "/data", "readOnly": true },
+            { "volume": "run", "path": "/run/hearth" },
+        ],
         "readOnlyRoot": true, "hostNetwork": true, "capabilities": ["NET_BIND_SERVICE"],
     });
     let is_standard = |spec| proxy::is_standard(&serde_json::from_value(spec).unwrap(), "sha256:a");
     assert!(is_standard(standard.clone()));
+    let mut with_writable_flags = standard.clone();
+    with_writable_flags["mounts"][0]["readOnly"] = json!(false);
+    assert!(!is_standard(with_writable_flags));
     let changes = json!({
         "image": { "ref": "caddy", "digest": "sha256:b" }, "command": ["/data/x"], "entrypoint": ["/data/x"],
         "health": { "test": ["CMD", "/data/x"] }, "env": [{ "name": "PATH", "value": "/data" }],

@@ -38,6 +38,11 @@ pub const API_SOCKET_NAME: &str = "api.sock";
 /// Its path in the container.
 pub const API_SOCKET_IN_CONTAINER: &str = "/run/hearth/api.sock";
 
+/// The data directory with the flags that make requests wait. The proxy can only read it.
+pub const HOLDS_DATA_DIR: &str = "data";
+/// Its path in the container.
+pub const HOLDS_IN_CONTAINER: &str = "/data";
+
 /// The name of the proxy's objects.
 const CADDY: &str = "caddy";
 /// The network of the proxy in earlier versions.
@@ -54,7 +59,7 @@ pub struct Bundle {
     /// Set if no setting names the image, so that it is chosen by what the machine has.
     docker: Option<Docker>,
     admin_address: String,
-    /// Of the directory with the sockets, if the server is not root like the proxy.
+    /// Of the directories with the sockets and the flags, if the server is not root like the proxy.
     socket_owner: Option<Owner>,
 }
 
@@ -122,7 +127,7 @@ impl Bundle {
     /// If a write fails.
     pub async fn apply(&self, store: &Store) -> anyhow::Result<()> {
         let image = self.image.as_ref().map(|spec| Image::new(&name_of_image(&spec.reference), spec.clone()));
-        let others = [volume("data", None), volume(SOCKET_DATA_DIR, self.socket_owner)];
+        let others = [HOLDS_DATA_DIR, SOCKET_DATA_DIR].map(|data_dir| volume(data_dir, self.socket_owner));
         for object in image.iter().map(Object::from_typed).chain(others) {
             apply(store, object).await?;
         }
@@ -185,10 +190,11 @@ fn container(reference: &str, digest: String, admin_address: &str) -> Object {
         command: (reference == proxy_image::OFFICIAL).then(|| vec!["caddy".into(), "run".into()]),
         env: vec![
             env("CADDY_ADMIN", admin_address),
-            env("XDG_DATA_HOME", "/data"),
+            // Caddy gets its certificates from Hearth, so it stores nothing that must last.
+            env("XDG_DATA_HOME", "/config"),
             env("XDG_CONFIG_HOME", "/config"),
         ],
-        mounts: vec![mount("data", "/data"), mount(SOCKET_DATA_DIR, "/run/hearth")],
+        mounts: vec![Mount { read_only: true, ..mount(HOLDS_DATA_DIR, HOLDS_IN_CONTAINER) }, mount(SOCKET_DATA_DIR, "/run/hearth")],
         // Hearth configures Caddy at every start, so Caddy must not restore an older configuration from here.
         tmpfs: vec![Tmpfs { path: "/config".into(), size_limit: Some("16Mi".into()), mode: None }],
         read_only_root: true,

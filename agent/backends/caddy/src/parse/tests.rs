@@ -12,6 +12,7 @@ fn listen() -> Listen {
         http_port: 80,
         https_port: 443,
         admin: "unix//run/hearth/admin.sock".into(),
+        holds: "/data".into(),
     }
 }
 

@@ -65,6 +65,7 @@ fn config_consists_of_base_and_routes() {
         http_port: 80,
         https_port: 443,
         admin: "unix//run/hearth/admin.sock".into(),
+        holds: "/data".into(),
     };
     let mut whole = config(&listen, &[]);
     assert_eq!(whole["admin"]["enforce_origin"], json!(true));

@@ -81,8 +81,9 @@ async fn fixture() -> Fixture {
         .unwrap();
     // Created before anything can panic, since dropping it stops Caddy.
     let (port, https_port, certificates) = (free_port(), free_port(), Arc::new(SelfSigned::default()));
-    let listen = Listen { host: "127.0.0.1".into(), http_port: port, https_port, admin: listen };
-    let proxy = Caddy::new(&socket, listen, certificates.clone()).unwrap();
+    let holds = directory.path().display().to_string();
+    let listen = Listen { host: "127.0.0.1".into(), http_port: port, https_port, admin: listen, holds };
+    let proxy = Caddy::new(&socket, directory.path(), listen, certificates.clone()).unwrap();
     let admin =
         hearth_http::plain_client().unix_socket(socket.as_path()).pool_max_idle_per_host(0).build().unwrap();
     let fixture =
@@ -260,10 +261,10 @@ async fn rejected_configuration_reports_reason_and_keeps_old() {
         http_port: 80,
         https_port: 443,
         admin: "unix//nowhere/x.sock".into(),
+        holds: "/nowhere".into(),
     };
-    let elsewhere =
-        Caddy::new(fixture.directory.path().join("admin.sock"), listen, fixture.certificates.clone())
-            .unwrap();
+    let folder = fixture.directory.path();
+    let elsewhere = Caddy::new(folder.join("admin.sock"), folder, listen, fixture.certificates.clone()).unwrap();
     let result = elsewhere.reset(&[], &Listeners::default()).await.unwrap_err().to_string();
     assert!(result.contains("listen"), "{result}");
     assert_eq!(fixture.proxy.read().await.unwrap().base_problem, None);
