@@ -101,6 +101,7 @@ pub use lint::lint;
 pub use observe::AppObservation;
 pub(crate) use record::{Origin, owner};
 pub use record::{RECORD, Record};
+pub(crate) use requests::{awaits_hold, has_unheld_route, wait_for_proxy};
 pub use settings::AppSettings;
 pub use step::AppStep;
 pub(crate) use stop::{MAINTENANCE_GRACE, describe_kill};

@@ -61,6 +61,7 @@ mod runs;
 mod readiness;
 mod deadlines;
 mod grace;
+mod request_holds;
 mod diff;
 mod sandbox;
 mod deviations;
@@ -84,12 +85,13 @@ pub struct ContainerController {
     known_images: known_images::KnownImages,
     /// Caches the machine's DNS configuration.
     resolver: name_servers::KnownResolver,
+    hold_waits: request_holds::HoldWaits,
 }
 
 impl ContainerController {
     pub fn new(store: Store, backends: Backends, naming: Naming) -> Self {
-        let (known_images, resolver) = Default::default();
-        Self { store, backends, naming, host: OnceLock::new(), known_images, resolver }
+        let (known_images, resolver, hold_waits) = Default::default();
+        Self { store, backends, naming, host: OnceLock::new(), known_images, resolver, hold_waits }
     }
 
     /// Returns the container's name in Docker.

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use hearth_engine::Object;
 use hearth_engine::controller::{Desired, Plan, Wait};
+use hearth_engine::{Object, Store};
 use hearth_kinds::container::ContainerType;
 use hearth_kinds::route::{RouteMode, Splash};
 use hearth_kinds::{App, Container, Power, Route};
@@ -162,8 +162,30 @@ fn wait_for_drain(children: &Children) -> Option<Wait> {
     (is_running && !awaited.is_empty()).then(|| wait_for_proxy().on(awaited))
 }
 
-pub(super) fn wait_for_proxy() -> Wait {
+pub(crate) fn wait_for_proxy() -> Wait {
     Wait::new(Reason::Applying, text!(RequestHoldAwaited, "Waiting for the reverse proxy to hold requests"))
+}
+
+/// Whether a Container reports that it will be replaced once the requests of its app are held.
+pub(crate) fn awaits_hold(container: &Container) -> bool {
+    let message = container.status.as_ref().and_then(|status| status.common.message.as_ref());
+    message.is_some_and(|message| message.code() == Some("RequestHoldAwaited"))
+}
+
+/// Whether a service that a Route needs is waiting for a hold.
+pub(super) fn is_hold_requested(route: &Route, children: &Children) -> bool {
+    list_needed_by(route, children).into_iter().filter_map(|name| children.container(name)).any(awaits_hold)
+}
+
+/// Whether requests that need this service of an app still pass the proxy, or are still running.
+pub(crate) fn has_unheld_route(store: &Store, app_uid: &str, service: &str) -> bool {
+    let Ok(children) = Children::read(store.dependents(app_uid)) else { return false };
+    children.routes.iter().any(|route| {
+        let target = route.spec.upstream.as_ref().and_then(|it| children.container(&it.container));
+        (route.spec.mode == RouteMode::Upstream && !route.is_terminating() || is_draining(route))
+            && target.is_some_and(|container| container.spec.replicas.is_none())
+            && list_needed_by(route, &children).contains(service)
+    })
 }
 
 /// Returns the names of the service that a Route leads to and of all services that it depends on.

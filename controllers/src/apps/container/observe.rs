@@ -91,6 +91,8 @@ pub struct ContainerObservation {
     pub(super) readiness: Readiness,
     /// The grace period that replaces the default while a backup or an update stops the app.
     pub(super) maintenance_grace: Option<std::time::Duration>,
+    /// Whether the app's requests have to be held before the container is replaced.
+    pub(super) needs_hold: bool,
     /// How the container last exited. Only set for a container that is done once it exits successfully, such as a job.
     pub(super) last_run: Option<LastRun>,
     /// The job's entry in the app's on-disk record of completed jobs. Only read if the status shows no completion.
@@ -168,7 +170,8 @@ impl ContainerController {
         let history = own_container.map(|container| crash_history(desired, container, grants.is_lost));
         let mut crashes = history.unwrap_or_default();
         crashes.is_recovering &= readiness.awaited_port().is_none();
-        Ok(ContainerObservation {
+        let observed = ContainerObservation {
+            needs_hold: false,
             maintenance_grace: own_container
                 .and_then(|_| super::grace::find_maintenance_grace(&self.store, desired, !has_image)),
             last_exit: self.last_exit(desired, own_container).await,
@@ -199,7 +202,8 @@ impl ContainerController {
             readiness,
             recorded_completion: self.recorded_completion(desired, own_container).await?,
             container,
-        })
+        };
+        Ok(ContainerObservation { needs_hold: self.needs_hold(desired, &observed), ..observed })
     }
 
     /// A restored store has Containers from before an update, until the App controller corrects them.

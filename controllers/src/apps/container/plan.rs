@@ -22,6 +22,7 @@ use super::listening::Startup;
 use super::mounts::replaced_mounts;
 use super::observe::{ContainerObservation, UnmetDependency};
 use super::outside_data::wait_for_agent;
+use super::request_holds::wait_for_hold;
 use super::runs::{RunResult, is_requested_after, plan_interrupted_job, run_result};
 use super::stack;
 use super::user::UserProblem;
@@ -199,7 +200,7 @@ fn plan_running(
     if !differences.is_empty() {
         // The old container keeps running until everything that the new one needs is ready.
         let wait = wait_for_requirements(desired, observed).or_else(|| wait_for_agent(desired, observed));
-        return wait.unwrap_or_else(|| stop_and_remove(container));
+        return wait.or_else(|| wait_for_hold(observed)).unwrap_or_else(|| stop_and_remove(container));
     }
     if !replaced_mounts(observed, container).is_empty() {
         return plan_replaced_mounts(desired, observed, container);

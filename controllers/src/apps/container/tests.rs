@@ -149,6 +149,7 @@ pub(super) fn observed() -> ContainerObservation {
         crashes: CrashHistory::default(),
         readiness: Default::default(),
         maintenance_grace: None,
+        needs_hold: false,
         last_exit: None,
         last_run: None,
         recorded_completion: None,
