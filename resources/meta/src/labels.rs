@@ -47,6 +47,8 @@ pub const KEEP_PORTS_OPEN: &str = "hearth.dev/keep-ports-open";
 pub const SETUP_DEVICES: &str = "hearth.dev/setup-devices";
 /// Label on a Route: its requests no longer wait for a change of the app's containers, because that change has failed.
 pub const HOLD_ABANDONED: &str = "hearth.dev/hold-abandoned";
+/// Label on a Route: its status page stays during an operation, because another page would reload the proxy.
+pub const PAGE_KEPT: &str = "hearth.dev/page-kept";
 /// Annotation on a Container: its firewall rules besides `spec.homePorts`, as JSON.
 pub const FIREWALL: &str = "hearth.dev/firewall";
 /// Annotation on a Container: the paths in `spec.devices` that it can run without, separated by spaces.

@@ -415,14 +415,16 @@ fn update_route(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<App
     let children = &observed.children;
     let is_running = rendering.app().spec.state == Power::Running;
     let route = |page: &Page<'_>| {
-        let closed = requests::closed_mode(children.route(&page.object_name));
-        if observed.updates.journal.keeps_app_closed() && is_running {
+        let stored = children.route(&page.object_name);
+        let closed = requests::closed_mode(stored);
+        let declared = if observed.updates.journal.keeps_app_closed() && is_running {
             page.route(rendering, closed, Splash::Updating)
         } else if (observed.moving.is_on_trial() || observed.repair.holds_app()) && is_running {
             page.route(rendering, closed, Splash::Starting)
         } else {
             declared_route(rendering, children, page)
-        }
+        };
+        requests::keep_page(declared, stored)
     };
     let declared = Vec::from_iter(pages::list(rendering).iter().map(route));
     let is_declared = |name: &str| declared.iter().any(|route| route.name() == name);

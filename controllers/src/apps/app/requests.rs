@@ -10,7 +10,7 @@ use hearth_engine::{Object, Store};
 use hearth_kinds::container::ContainerType;
 use hearth_kinds::route::{RouteMode, Splash};
 use hearth_kinds::{App, Container, Power, Route};
-use hearth_meta::labels::HOLD_ABANDONED;
+use hearth_meta::labels::{HOLD_ABANDONED, PAGE_KEPT};
 use hearth_meta::{Reason, Summary, text};
 
 use super::children::{Child, Children};
@@ -29,12 +29,38 @@ const MAX_DEPTH: usize = 8;
 pub(super) fn close(desired: &Desired<App>, children: &Children, page: Splash) -> Option<Plan<AppStep>> {
     let steps = match desired.object.spec.state {
         Power::Stopped => show_page(children, Splash::Stopped),
-        Power::Running => {
-            let close = |route: &Route| switch(route, closed_mode(Some(route)), Some(page));
-            children.routes.iter().filter_map(|route| close(route)).collect()
-        }
+        Power::Running => children.routes.iter().filter_map(|route| close_route(route, page)).collect(),
     };
     if steps.is_empty() { wait_for_drain(children).map(Plan::wait) } else { Some(Plan::steps(steps)) }
+}
+
+fn close_route(route: &Route, page: Splash) -> Option<AppStep> {
+    if !may_keep_page(route) || route.spec.splash == Some(page) {
+        return switch(route, closed_mode(Some(route)), Some(page));
+    }
+    let mut kept = route.clone();
+    let label = kept.metadata.labels.get_or_insert_default().insert(PAGE_KEPT.into(), "true".into());
+    (label.is_none() && !route.is_terminating()).then(|| apply_one(&kept))
+}
+
+fn may_keep_page(route: &Route) -> bool {
+    route.spec.mode == RouteMode::Splash && route.spec.splash != Some(Splash::Stopped)
+}
+
+fn has_label(route: &Route, name: &str) -> bool {
+    route.metadata.labels.as_ref().is_some_and(|labels| labels.contains_key(name))
+}
+
+/// Gives a declared Route the status page from before an operation, until the app is ready, has failed or is stopped.
+pub(super) fn keep_page(declared: Object, stored: Option<&Route>) -> Object {
+    let is_undecided = declared.spec_of::<Route>().is_some_and(|spec| {
+        spec.mode == RouteMode::Splash && matches!(spec.splash, Some(Splash::Starting | Splash::Updating))
+    });
+    let stored = stored.filter(|route| is_undecided && may_keep_page(route) && has_label(route, PAGE_KEPT));
+    let Some(stored) = stored else { return declared };
+    let mut kept = declared.with_spec::<Route>(|spec| spec.splash = stored.spec.splash).unwrap_or(declared);
+    kept.metadata.labels.get_or_insert_default().insert(PAGE_KEPT.into(), "true".into());
+    kept
 }
 
 /// Returns the mode of a Route whose app is closed for an operation.
@@ -61,8 +87,7 @@ pub(super) fn close_for_change(
             && new.zip(old).is_some_and(|(new, old)| versioned_spec(new) != versioned_spec(&old.object))
     };
     let is_affected = |route: &&Route| {
-        let is_abandoned = route.metadata.labels.as_ref().is_some_and(|it| it.contains_key(HOLD_ABANDONED));
-        !is_abandoned && list_needed_by(route, children).into_iter().any(is_replaced)
+        !has_label(route, HOLD_ABANDONED) && list_needed_by(route, children).into_iter().any(is_replaced)
     };
     let affected: Vec<&Route> = children.routes.iter().map(|route| &**route).filter(is_affected).collect();
     if affected.is_empty() || app.spec.state != Power::Running {
@@ -214,6 +239,7 @@ fn is_underway(child: &Child, children: &Children, depth: usize) -> bool {
         Some(Summary::Waiting) if depth > 0 => {
             blockers.peek().is_some() && blockers.all(|blocker| blocker.is_some_and(is_passing))
         }
-        Some(_) => false,
+        // One failed observation must not end a hold with a status page.
+        Some(_) => child.status.as_ref().is_some_and(|it| it.reason == Some(Reason::BackendUnavailable)),
     }
 }
