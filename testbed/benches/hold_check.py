@@ -25,9 +25,9 @@ def run(*command: str | Path) -> str:
 
 
 def is_hold_check(handler: Any) -> bool:
-    """The check is a subroute whose only route has a `file` matcher."""
+    """The check is a subroute whose only route has a `file` matcher. Another one counts WebSockets separately."""
     match handler:
-        case {"handler": "subroute", "routes": [{"match": [{"file": _}]}]}:
+        case {"handler": "subroute", "routes": [{"match": [{"file": _} | {"header": {"Upgrade": _}}]}]}:
             return True
     return False
 

@@ -76,7 +76,8 @@ pub trait Proxy: Send + Sync {
     #[write(SetHolds)]
     async fn set_holds(&self, route_ids: &BTreeSet<String>) -> Result<(), BackendError>;
 
-    /// Returns the addresses and socket paths of the upstreams that have running requests, including WebSockets.
+    /// Returns the addresses and socket paths of the upstreams that have running requests. WebSockets that passed a
+    /// [`Gate`] count only at socket paths.
     #[read(ListBusyUpstreams)]
     async fn list_busy_upstreams(&self) -> Result<Vec<String>, BackendError>;
 }

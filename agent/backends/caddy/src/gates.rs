@@ -21,6 +21,10 @@ use crate::visitor::{SCHEME, VISITOR};
 /// A flag's file name is this prefix and the id of its route.
 const FLAG_PREFIX: &str = "hold-";
 
+/// Caddy counts requests by the spelling of their upstream's address. WebSockets get this prefix, which changes nothing
+/// else, so that a hold does not wait for them to end.
+const WEBSOCKET_PREFIX: &str = "tcp/";
+
 fn handler(gate: &Gate, listen: &Listen) -> Value {
     let flag = json!({ "root": listen.holds, "try_files": [format!("/{FLAG_PREFIX}{}", gate.route_id)] });
     let unavailable = |html: &str| {
@@ -68,6 +72,37 @@ fn wait_for_server(gate: &Gate) -> Value {
     })
 }
 
+/// Returns the handler that precedes a proxy to a container on this machine, and takes its WebSockets.
+fn websocket_handler(handler: &Value) -> Option<Value> {
+    let address = handler.pointer("/upstreams/0/dial")?.as_str().filter(|address| !address.contains('/'))?;
+    let mut proxy = handler.clone();
+    proxy["upstreams"][0]["dial"] = json!(format!("{WEBSOCKET_PREFIX}{address}"));
+    let is_websocket = json!({ "header": { "Upgrade": ["websocket", "WebSocket"] } });
+    Some(json!({ "handler": "subroute", "routes": [{ "match": [is_websocket], "handle": [proxy] }] }))
+}
+
+/// The proxy to a container is always the last handler of its list.
+fn add_websocket_handler(handlers: &mut Vec<Value>) {
+    if let Some(handler) = handlers.last().and_then(websocket_handler) {
+        handlers.insert(handlers.len() - 1, handler);
+    }
+}
+
+fn remove_websocket_handler(handlers: &mut Vec<Value>) {
+    if let Some(expected) = handlers.last().and_then(websocket_handler) {
+        handlers.retain(|handler| *handler != expected);
+    }
+}
+
+/// Changes the handlers of a route and of all its subroutes.
+fn change_handlers(route: &mut Value, change: fn(&mut Vec<Value>)) {
+    let Some(handlers) = route.get_mut("handle").and_then(Value::as_array_mut) else { return };
+    for subroute in handlers.iter_mut().filter_map(|it| it.get_mut("routes")?.as_array_mut()).flatten() {
+        change_handlers(subroute, change);
+    }
+    change(handlers);
+}
+
 fn all_routes(config: &mut Value) -> impl Iterator<Item = &mut Value> {
     render::servers(config).filter_map(|server| server.get_mut("routes")?.as_array_mut()).flatten()
 }
@@ -84,6 +119,7 @@ pub(crate) fn add(config: &mut Value, gates: &[Gate], listen: &Listen) {
         let is_own =
             |gate: &&Gate| gate.port == port && (port.is_some() || id == Some(gate.route_id.as_str()));
         let Some(gate) = gates.iter().find(is_own) else { continue };
+        change_handlers(route, add_websocket_handler);
         if let Some(handlers) = route.get_mut("handle").and_then(Value::as_array_mut) {
             handlers.insert(0, handler(gate, listen));
         }
@@ -99,6 +135,7 @@ pub(crate) fn take(config: &mut Value, listen: &Listen) -> Vec<Gate> {
             handlers.remove(0);
             gates.push(gate);
         }
+        change_handlers(route, remove_websocket_handler);
     }
     gates.sort();
     gates
@@ -158,6 +195,7 @@ pub(crate) async fn write_flags(folder: &Path, ids: &BTreeSet<String>) -> std::i
 pub(crate) fn busy_upstreams(upstreams: &Value) -> Vec<String> {
     let busy = list(upstreams).filter(|upstream| upstream["num_requests"].as_u64() != Some(0));
     let addresses = busy.filter_map(|upstream| upstream["address"].as_str());
+    let addresses = addresses.filter(|address| !address.starts_with(WEBSOCKET_PREFIX));
     addresses.map(|address| address.trim_start_matches(SOCKET_PREFIX).to_owned()).collect()
 }
 
@@ -170,6 +208,7 @@ mod tests {
         let upstreams = json!([
             { "address": "10.89.1.2:80", "num_requests": 0 },
             { "address": "10.89.2.2:80", "num_requests": 3 },
+            { "address": "tcp/10.89.1.2:80", "num_requests": 2 },
             { "address": "unix//run/hearth/app-1", "num_requests": 1 },
         ]);
         assert_eq!(super::busy_upstreams(&upstreams), ["10.89.2.2:80", "/run/hearth/app-1"]);

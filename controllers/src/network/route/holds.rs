@@ -17,7 +17,7 @@ use super::app_access::NO_SERVER;
 use super::plan::{compare, find_route};
 use super::{RouteController, RouteObservation, listeners, proxy_route, route_id};
 
-/// How long running requests get to finish. It is short because WebSockets count too, and new requests are waiting.
+/// How long running requests get to finish. It is short because some streams never end, and new requests are waiting.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 /// No event announces the end of a request.
 pub(super) const DRAIN_INTERVAL: Duration = Duration::from_millis(50);

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::io::{BufReader, Write};
+use std::net::TcpStream;
 use std::os::unix::net::UnixListener;
 use std::time::{Duration, Instant};
 
@@ -67,4 +68,17 @@ async fn upstream_is_busy_while_a_request_runs() {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     request.join().unwrap();
+}
+
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn open_websocket_does_not_make_its_upstream_busy() {
+    let fixture = fixture().await;
+    serve_app(&fixture).await;
+    drop(hold(&fixture).await);
+    fixture.proxy.set_holds(&BTreeSet::new()).await.unwrap();
+    let mut stream = TcpStream::connect(("127.0.0.1", fixture.port)).unwrap();
+    write!(stream, "GET / HTTP/1.1\r\nHost: a.local\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n").unwrap();
+    assert!(read_head(&mut BufReader::new(&stream)).starts_with("http/1.1 101"));
+    assert!(fixture.proxy.list_busy_upstreams().await.unwrap().is_empty());
 }
