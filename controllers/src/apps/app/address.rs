@@ -59,7 +59,9 @@ pub(super) fn declared_route(rendering: &Rendering<'_>, children: &Children, pag
     });
     let has_ready_replica = status.is_some_and(|status| status.replicas.iter().any(|replica| replica.ready));
     // The Container controller also replaces containers on its own, for example after a Secret has changed.
-    let held = forwarding.filter(|route| route.spec.mode == RouteMode::Hold || is_being_replaced || is_hold_requested(route, children));
+    let held = forwarding.filter(|route| {
+        route.spec.mode == RouteMode::Hold || is_being_replaced || is_hold_requested(route, children)
+    });
     if let Some(route) = held.filter(|route| is_coming_back(route, children))
         && rendering.app().spec.state == Power::Running
         && !has_ready_replica

@@ -50,5 +50,7 @@ impl ContainerController {
 }
 
 pub(super) fn wait_for_hold(observed: &ContainerObservation) -> Option<Plan<ContainerAction>> {
-    observed.needs_hold.then(|| Plan { recheck_after: Some(RECHECK_INTERVAL), ..Plan::wait(wait_for_proxy()) })
+    observed
+        .needs_hold
+        .then(|| Plan { recheck_after: Some(RECHECK_INTERVAL), ..Plan::wait(wait_for_proxy()) })
 }

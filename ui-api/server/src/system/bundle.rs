@@ -194,7 +194,10 @@ fn container(reference: &str, digest: String, admin_address: &str) -> Object {
             env("XDG_DATA_HOME", "/config"),
             env("XDG_CONFIG_HOME", "/config"),
         ],
-        mounts: vec![Mount { read_only: true, ..mount(HOLDS_DATA_DIR, HOLDS_IN_CONTAINER) }, mount(SOCKET_DATA_DIR, "/run/hearth")],
+        mounts: vec![
+            Mount { read_only: true, ..mount(HOLDS_DATA_DIR, HOLDS_IN_CONTAINER) },
+            mount(SOCKET_DATA_DIR, "/run/hearth"),
+        ],
         // Hearth configures Caddy at every start, so Caddy must not restore an older configuration from here.
         tmpfs: vec![Tmpfs { path: "/config".into(), size_limit: Some("16Mi".into()), mode: None }],
         read_only_root: true,

@@ -264,7 +264,8 @@ async fn rejected_configuration_reports_reason_and_keeps_old() {
         holds: "/nowhere".into(),
     };
     let folder = fixture.directory.path();
-    let elsewhere = Caddy::new(folder.join("admin.sock"), folder, listen, fixture.certificates.clone()).unwrap();
+    let elsewhere =
+        Caddy::new(folder.join("admin.sock"), folder, listen, fixture.certificates.clone()).unwrap();
     let result = elsewhere.reset(&[], &Listeners::default()).await.unwrap_err().to_string();
     assert!(result.contains("listen"), "{result}");
     assert_eq!(fixture.proxy.read().await.unwrap().base_problem, None);

@@ -78,7 +78,8 @@ async fn open_websocket_does_not_make_its_upstream_busy() {
     drop(hold(&fixture).await);
     fixture.proxy.set_holds(&BTreeSet::new()).await.unwrap();
     let mut stream = TcpStream::connect(("127.0.0.1", fixture.port)).unwrap();
-    write!(stream, "GET / HTTP/1.1\r\nHost: a.local\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n").unwrap();
+    write!(stream, "GET / HTTP/1.1\r\nHost: a.local\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
+        .unwrap();
     assert!(read_head(&mut BufReader::new(&stream)).starts_with("http/1.1 101"));
     assert!(fixture.proxy.list_busy_upstreams().await.unwrap().is_empty());
 }
