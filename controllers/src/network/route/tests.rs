@@ -110,7 +110,7 @@ fn update_keeps_held_routes_as_they_are() {
     let mut observed = observe(vec![edited, ObservedRoute::CatchAll]);
     let written = |observed: &RouteObservation| match plan(&members, observed).steps.remove(0) {
         RouteStep::Update { routes, .. } | RouteStep::Reset { routes, .. } => routes,
-        step @ RouteStep::Restrict(_) => panic!("{step:?}"),
+        step @ (RouteStep::Restrict(_) | RouteStep::SetHolds(_)) => panic!("{step:?}"),
     };
     let action = RouteAction::Unchanged { config: "{}".into() };
     let kept = ProxyRoute { id: "route-edited".into(), hosts: Vec::new(), action };

@@ -68,7 +68,7 @@ async fn copy_removed_during_upload_is_incomplete() {
     // The limit makes the upload take three seconds.
     let target = Target { upload_limit: Some(8000), ..fixture.open_quick_folder().await };
     fixture.complete(copy(true)).await;
-    let source = Source::SealedApp { instance: "notes".into(), live_paths: Vec::new() };
+    let source = Source::SealedApp { instance: "notes".into(), live_paths: Vec::new(), sealed_for: None };
     let upload = fixture.complete(Work::Upload { target: target.clone(), label: label("app/notes"), source });
     let remove_copy = async {
         // restic locks the repository when it starts.
