@@ -554,12 +554,14 @@ export interface Schemas {
     DataClass: "State" | "Files" | "Cache";
     /** A host device that is passed through to a service at the same path. */
     DeviceGrant: {
+        /** Whether the app runs without the device while it is unplugged. Defaults to true if the app's package requests such a device without requiring it, and to false otherwise. */
+        optional?: boolean;
         /** Path of a serial, GPU, video, sound, USB or tunnel device, such as `/dev/dri` or `/dev/serial/by-id/NAME`. */
         path: string;
         /** Name of the service. Defaults to the services that list the device in the compose file, or else to the main service. */
         service?: string;
     };
-    Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "SambaNotAnswering" | "ReachUndecided" | "LanUndecided" | "PortsUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "FilesLeftBehind" | "NewerDataFound" | "ReplacedDataKept" | "ReplacedFilesKept" | "FilesUnlisted" | "CheckFailed" | "MachineUnreachable" | "ApprovalOnMachine" | "WrongPort" | "LoopbackOnly" | Schemas["Reason"];
+    Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "SambaNotAnswering" | "ReachUndecided" | "LanUndecided" | "PortsUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "DeviceDisconnected" | "FilesLeftBehind" | "NewerDataFound" | "ReplacedDataKept" | "ReplacedFilesKept" | "FilesUnlisted" | "CheckFailed" | "MachineUnreachable" | "ApprovalOnMachine" | "WrongPort" | "LoopbackOnly" | Schemas["Reason"];
     /** What happens to a difference. */
     DiffState: "Pending" | "Applying" | "Drifted" | "Blocked";
     /** `POST /hearth/v1/devices/NAMESPACE/NAME/enable` re-enables it. */
@@ -2035,7 +2037,7 @@ export interface Schemas {
         apps?: string[];
         /** Linux capabilities in addition to the defaults that every app has. */
         capabilities?: Schemas["CapabilityGrant"][];
-        /** Devices that the app may use. The app waits while any of them is unplugged. */
+        /** Devices that the app may use. The app waits while a device that is not optional is unplugged. */
         devices?: Schemas["DeviceGrant"][];
         /** Shared folders that the app may use. */
         folders?: Schemas["FolderGrant"][];
@@ -2967,6 +2969,8 @@ export interface Schemas {
         migrate?: boolean;
         /** The new spec of the App. */
         spec?: unknown;
+        /** Starts the new version on an isolated copy of the app's data, and installs it only once a user accepts that trial. */
+        tryOnCopy?: boolean;
     };
     /** The fields that update plans and rollback plans have in common. */
     UpdatePlan: {
@@ -2996,6 +3000,8 @@ export interface Schemas {
         problems: Schemas["Problem"][];
         /** New questions in the package. */
         questions: Schemas["Question"][];
+        /** HTTP or HTTPS links to the upstream release notes, or to the source code if their location is unknown. Only a dry run lists them. */
+        releaseLinks?: string[];
         releaseNotes?: string;
         /** The annotations that start the update or rollback. An image change needs none. */
         requests: {

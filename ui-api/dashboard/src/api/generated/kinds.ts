@@ -137,8 +137,10 @@ export interface Kinds {
                     /** Name of the service. Defaults to the main service. */
                     service?: string | null;
                 }[];
-                /** Devices that the app may use. The app waits while any of them is unplugged. */
+                /** Devices that the app may use. The app waits while a device that is not optional is unplugged. */
                 devices?: {
+                    /** Whether the app runs without the device while it is unplugged. Defaults to true if the app's package requests such a device without requiring it, and to false otherwise. */
+                    optional?: boolean | null;
                     /** Path of a serial, GPU, video, sound, USB or tunnel device, such as `/dev/dri` or `/dev/serial/by-id/NAME`. */
                     path: string;
                     /** Name of the service. Defaults to the services that list the device in the compose file, or else to the main service. */
@@ -206,8 +208,12 @@ export interface Kinds {
             storage?: string | null;
             /** When new versions are installed. Updates are manual by default. */
             updates?: {
+                /** How many days an automatic update waits after Hearth first found the version or build. Defaults to 3. With 0, it is installed in the next update window. Manual updates never wait. */
+                minimumAgeDays?: number | null;
                 /** Whether updates are manual or automatic. */
                 policy?: "Manual" | "Auto";
+                /** Whether an automatic update first runs on an isolated copy of the app's data, so that a broken version causes no downtime. Defaults to true. */
+                tryOnCopy?: boolean | null;
                 /** When automatic updates can start. Defaults to between 03:00 and 05:00. */
                 window?: {
                     /** End of the period, such as `05:00`. */
@@ -240,6 +246,8 @@ export interface Kinds {
         status?: {
             /** A newer version that is available, unless `update` holds it back. */
             available?: {
+                /** Whether the next automatic update is waiting for `spec.updates.minimumAgeDays`. */
+                awaitsMinimumAge?: boolean;
                 /** Tags that point to a newer image, with the new digests. */
                 images?: {
                     /** Manifest digest, or the image ID if the image was never pushed. */
@@ -249,6 +257,8 @@ export interface Kinds {
                     /** Name of the service. */
                     service: string;
                 }[];
+                /** When the next automatic update is expected to start. It installs the latest version that has reached the minimum age by then, which may be older than this one. */
+                installAt?: string | null;
                 /** Why the update is not installed automatically. */
                 message?: string | null;
                 /** `message` as codes with parameters, for translation. */
@@ -483,6 +493,8 @@ export interface Kinds {
             summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
             /** The update or rollback that is in progress, or else the last one. */
             update?: {
+                /** In the phase `Starting`, the time at which Hearth gives up and rolls back if the app is not ready. A crash can end the update earlier, and the time moves when one of several services becomes ready. */
+                deadline?: string | null;
                 /** How long the app was unavailable, in seconds. */
                 downtimeSeconds?: number | null;
                 /** Number of times the update to this version has failed. */
@@ -520,7 +532,7 @@ export interface Kinds {
                 /** `message` as codes with parameters, for translation. */
                 messageCoded?: Record<string, unknown>;
                 /** Current phase or final result. */
-                phase: "Pulling" | "Checking" | "Stopping" | "Snapshotting" | "Migrating" | "Starting" | "Restoring" | "Succeeded" | "RolledBack" | "Aborted";
+                phase: "Pulling" | "Trying" | "Checking" | "Stopping" | "Snapshotting" | "Migrating" | "Starting" | "Restoring" | "Succeeded" | "RolledBack" | "Aborted";
                 /** The services whose logs were saved before the failed version was rolled back. */
                 savedLogs?: string[];
                 /** The Snapshot with the data of `fromRevision`; absent if the app has no `State` data. */
@@ -531,6 +543,21 @@ export interface Kinds {
                 toRevision?: string | null;
                 /** The target package version or image tag. */
                 toVersion?: string | null;
+                /** The trial of the new version on a copy of the app's data; absent if the update has none. */
+                trial?: {
+                    /** Since when a trial that a user requested has been waiting for their decision. It waits for 24 hours. */
+                    awaitsDecisionSince?: string | null;
+                    /** Identifies the trial. Setting the annotation `hearth.dev/trial-accepted` to this value installs the update. */
+                    id: string;
+                    /** Why the new version failed on the copy, or why the trial has no result. */
+                    message?: string | null;
+                    /** `message` as codes with parameters, for translation. */
+                    messageCoded?: Record<string, unknown>;
+                    /** Current phase or result. */
+                    phase: "NewVersion" | "OldVersion" | "Passed" | "Failed" | "Inconclusive";
+                    /** URL at which admins and the app's owner can open the copy until they decide. */
+                    url?: string | null;
+                } | null;
                 /** What triggered the update. */
                 trigger: "Manual" | "Auto" | "Rollback";
                 /** Time until which that Snapshot is kept. */
@@ -540,8 +567,23 @@ export interface Kinds {
                 /** `warnings` as codes with parameters, for translation. */
                 warningsCoded?: Record<string, unknown>[];
             } | null;
-            /** The last update check, if it failed or was requested manually. */
+            /** The last update check, if it failed, found a newer version or was requested manually. */
             updateCheck?: {
+                /** The newer package versions and image builds, oldest first. At most eight are kept for the package and for each service. */
+                candidates?: {
+                    /** Digest of the build, or a hash of the package version. */
+                    digest: string;
+                    /** Time at which Hearth first found it. The minimum age counts from this time. */
+                    firstSeenAt: string;
+                    /** The image reference or the package version. */
+                    name: string;
+                    /** Digest of the installed build that this build is newer than. */
+                    replaces?: string | null;
+                    /** The service whose image has a new build; absent for a package version. */
+                    service?: string | null;
+                    /** Image tag of the package version, if the package tracks its image's tags. */
+                    tag?: string | null;
+                }[];
                 /** Why the update check failed. */
                 error?: string | null;
                 /** `error` as codes with parameters, for translation. */
@@ -664,6 +706,17 @@ export interface Kinds {
                 node?: string | null;
                 /** Current phase. */
                 phase: "Pending" | "Preparing" | "Copying" | "Freezing" | "Stopping" | "Uploading" | "UploadingStopped" | "RestoringFiles" | "Replacing" | "Starting" | "Succeeded" | "NotStarted" | "Failed";
+                /** The copy of the app's `State` data that Backups to several targets share, so that the app is stopped only once. */
+                sharedCopy?: {
+                    /** Hash of the app's settings, version and restores at that time. The copy is not shared after these change. */
+                    appHash: string;
+                    /** Name of the Backup that makes the copy. */
+                    backup: string;
+                    /** UIDs of the Backups that had been requested by then. Only these may upload the copy. */
+                    sharedWith: string[];
+                    /** Time at which that Backup began to process the app. */
+                    startedAt: string;
+                } | null;
                 /** Time at which this phase began. */
                 since?: string | null;
                 /** ID of the snapshot in the repository, for use with restic. */
@@ -1790,6 +1843,19 @@ export interface Kinds {
             nextTryAt?: string | null;
             /** Generation of the spec that this status refers to. */
             observedGeneration?: number | null;
+            /** The devices that the container can run without. */
+            optionalDevices?: {
+                /** Whether the container gets the device. After a disconnect, the device first has to stay connected for a while. */
+                attached: boolean;
+                /** Number of disconnects since the device last stayed connected for an hour. */
+                disconnects?: number;
+                /** The kernel's device numbers, separated by spaces. Absent while the device is unplugged. */
+                numbers?: string | null;
+                /** Path of the device. */
+                path: string;
+                /** Time at which the device was last found plugged in or unplugged. */
+                since: string;
+            }[];
             /** Up to ten paths at which the container has data outside its volumes. */
             outsideData?: {
                 /** Whether it is a directory that can become a data directory. A file among the app's program files cannot. */
@@ -5181,6 +5247,17 @@ export interface Kinds {
                 node?: string | null;
                 /** Current phase. */
                 phase: "Pending" | "Preparing" | "Copying" | "Freezing" | "Stopping" | "Uploading" | "UploadingStopped" | "RestoringFiles" | "Replacing" | "Starting" | "Succeeded" | "NotStarted" | "Failed";
+                /** The copy of the app's `State` data that Backups to several targets share, so that the app is stopped only once. */
+                sharedCopy?: {
+                    /** Hash of the app's settings, version and restores at that time. The copy is not shared after these change. */
+                    appHash: string;
+                    /** Name of the Backup that makes the copy. */
+                    backup: string;
+                    /** UIDs of the Backups that had been requested by then. Only these may upload the copy. */
+                    sharedWith: string[];
+                    /** Time at which that Backup began to process the app. */
+                    startedAt: string;
+                } | null;
                 /** Time at which this phase began. */
                 since?: string | null;
                 /** ID of the snapshot in the repository, for use with restic. */
@@ -5439,7 +5516,7 @@ export interface Kinds {
             /** Hostnames of the route. */
             hosts: string[];
             /** Whether the route serves the app or a status page. */
-            mode?: "Splash" | "Upstream";
+            mode?: "Splash" | "Upstream" | "Hold";
             /** Host port on which the route is also served. If omitted or 0, Hearth assigns a port and keeps it. */
             port?: number | null;
             /** A status page. */
