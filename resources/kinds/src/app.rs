@@ -28,6 +28,7 @@ use crate::permissions::{rules as grants, undecided_lan};
 use crate::policy::{DataPolicy, DriftPolicy, Power};
 
 mod address;
+mod availability;
 mod candidates;
 mod data;
 mod extra_volumes;
@@ -44,6 +45,7 @@ mod trial;
 mod updates;
 
 pub(crate) use address::check_additional_hostname;
+pub use availability::{Availability, AvailabilityReason, AvailabilityState};
 pub use candidates::{RequestedBuilds, UpdateCandidate};
 pub use data::{AppData, DataClass};
 pub use extra_volumes::ExtraVolume;

@@ -24,6 +24,9 @@ pub type Params = BTreeMap<String, String>;
 #[serde(rename_all = "camelCase")]
 pub struct Overview {
     pub sentence: Sentence,
+    /// The apps on the caller's Home page, including `sharedApps`.
+    #[serde(default)]
+    pub apps: AppCounts,
     /// One issue per root cause, most severe first.
     pub issues: Vec<Issue>,
     /// What Hearth is setting up or removing.
@@ -44,6 +47,13 @@ pub struct Overview {
     /// The manifests whose latest changes may not be in effect.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unapplied: Vec<Unapplied>,
+}
+
+/// How many apps there are, and how many of them a visitor can open.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct AppCounts {
+    pub total: usize,
+    pub available: usize,
 }
 
 /// A Git source that is not in sync, or a file in the manifests folder that has a problem.
@@ -69,6 +79,8 @@ impl Overview {
         if !shared_apps.is_empty() && self.issues.is_empty() && self.work.is_empty() {
             self.sentence = Sentence { code: "NothingToDo".into(), count: 0, text: "No issues.".into() };
         }
+        self.apps.total += shared_apps.len();
+        self.apps.available += shared_apps.iter().filter(|app| app.is_serving).count();
         Self { shared_apps, ..self }
     }
 }

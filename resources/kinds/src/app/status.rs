@@ -9,7 +9,9 @@ use hearth_meta::{CommonStatus, HasCommonStatus, Summary, Text, Time, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{AppData, AvailableUpdate, HeldVersion, HookResult, PageStatus, UpdateCheck, UpdateStatus};
+use super::{
+    AppData, Availability, AvailableUpdate, HeldVersion, HookResult, PageStatus, UpdateCheck, UpdateStatus,
+};
 use crate::network::{BlockedDestination, LanEnforcement};
 
 /// Observed state of an App.
@@ -20,6 +22,9 @@ pub struct AppStatus {
     /// Fields that every status has.
     #[serde(flatten)]
     pub common: CommonStatus,
+    /// Whether a visitor can open the app, and if not, why.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub availability: Option<Availability>,
     /// URL of the app.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub url: Option<String>,
@@ -109,6 +114,11 @@ pub struct AppStatus {
 }
 
 impl AppStatus {
+    /// Whether a visitor can open the app.
+    pub fn is_available(&self) -> bool {
+        self.availability.is_some_and(Availability::is_available)
+    }
+
     /// Why the app can reach the local network although it lacks the permission.
     pub fn lan_not_enforced(&self) -> Option<Text> {
         Some(match self.lan_enforcement? {

@@ -9,7 +9,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hearth_api::overview::{Diagnosis, Issue, Link, Overview, Params, Sentence, Severity, Subject};
+use hearth_api::overview::{
+    AppCounts, Diagnosis, Issue, Link, Overview, Params, Sentence, Severity, Subject,
+};
 use hearth_api::resource::Target;
 use hearth_engine::Object;
 use hearth_engine::pause::Pause;
@@ -121,6 +123,7 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
         .sort_by_key(|issue| (issue.is_snoozed(), !is_urgent(issue), issue.severity, !issue.is_machine_wide));
     Overview {
         sentence: sentence(objects, &issues, &work),
+        apps: count_apps(objects),
         issues,
         work,
         shared_apps: Vec::new(),
@@ -129,6 +132,12 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
         app_requests: Vec::new(),
         unapplied: Vec::new(),
     }
+}
+
+fn count_apps(objects: &Objects) -> AppCounts {
+    let apps = || objects.iter().filter(|object| object.is::<App>());
+    let available = apps().filter(|app| app.status_of::<App>().is_some_and(|status| status.is_available()));
+    AppCounts { total: apps().count(), available: available.count() }
 }
 
 /// A machine that does not work, and data that is missing or in danger, matter more than an app that has failed.
