@@ -46,6 +46,7 @@ pub(crate) mod moving;
 pub(crate) mod isolation;
 mod address;
 mod exposure;
+mod availability;
 mod available;
 mod callers;
 mod lan;
@@ -255,6 +256,10 @@ impl Controller for AppController {
         outcome: &Outcome<AppStep>,
     ) -> StatusReport<App> {
         let mut report = status::report(desired, observed, outcome);
+        report.status.availability = Some(match observed {
+            Ok(observed) => availability::decide(desired, observed, &report.status),
+            Err(error) => availability::unknown(error),
+        });
         report.status.node =
             desired.object.metadata.labels.as_ref().and_then(|all| all.get(labels::NODE)).cloned();
         self.findings.get(&desired.object).write_to_status(&mut report.status);

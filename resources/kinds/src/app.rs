@@ -82,6 +82,7 @@ pub use updates::{
     printcolumn = r#"{"name":"Address","type":"string","jsonPath":".status.url","description":"URL of the app"}"#,
     printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
     printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#,
+    printcolumn = r#"{"name":"Availability","type":"string","jsonPath":".status.availability.state","priority":1,"description":"Whether a visitor can open the app"}"#,
     printcolumn = r#"{"name":"Slug","type":"string","jsonPath":".spec.slug","priority":1,"description":"Name used in the URL"}"#,
     printcolumn = r#"{"name":"Revision","type":"string","jsonPath":".status.revision","priority":1,"description":"Applied revision"}"#
 )]

@@ -33,6 +33,7 @@
 
 mod addresses;
 mod app_changes;
+mod availability;
 mod backups;
 mod budgets;
 mod case_file;

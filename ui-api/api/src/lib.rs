@@ -15,6 +15,9 @@ mod endpoint;
 pub mod endpoints;
 pub mod openapi;
 
+/// The response header of a change to an App that a pause defers. Its value is the end of the pause.
+pub const PAUSED_UNTIL_HEADER: &str = "hearth-paused-until";
+
 pub mod object_diff;
 pub mod resource;
 pub mod validation;

@@ -213,7 +213,7 @@ pub struct SharedApp {
     pub port: Option<u64>,
     pub secure_context: bool,
     pub name_unpublished: bool,
-    /// Whether the app's URL serves the app itself rather than a status page.
+    /// Whether the app is available, as its `status.availability` says.
     pub is_serving: bool,
 }
 

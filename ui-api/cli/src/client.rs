@@ -305,6 +305,23 @@ impl Client {
         self.send(Method::PATCH, &path, MERGE_PATCH, change).await
     }
 
+    /// Applies a merge patch to an App. Also returns whether the server defers the change because of a pause.
+    pub(super) async fn patch_app(
+        &self,
+        target: &Target,
+        change: &Value,
+    ) -> Result<(Value, bool), ClientError> {
+        let path = format!("{}?fieldManager=hearth", target.path());
+        Box::pin(self.confirm_if_reverted((&Method::PATCH, path.as_str()), MERGE_PATCH, change)).await?;
+        let request = json_request((Method::PATCH, path.as_str()), MERGE_PATCH, change);
+        self.with_timeout(async {
+            let response = self.send_request(request).await?;
+            let is_paused = response.headers().contains_key(hearth_api::PAUSED_UNTIL_HEADER);
+            Ok((self.parse_response(response).await?, is_paused))
+        })
+        .await
+    }
+
     /// Creates an object of a cluster-scoped kind.
     pub(super) async fn create<K: Resource>(&self, object: &K) -> Result<Value, ClientError> {
         self.send(Method::POST, &K::url_path(&(), None), JSON, &json!(object)).await
@@ -376,7 +393,10 @@ impl Client {
     }
 
     async fn read_json(&self, request: http::Result<Request<Body>>) -> Result<Value, ClientError> {
-        let response = self.send_request(request).await?;
+        self.parse_response(self.send_request(request).await?).await
+    }
+
+    async fn parse_response(&self, response: Response<Body>) -> Result<Value, ClientError> {
         if !response.status().is_success() {
             return Err(self.error_of(response).await);
         }

@@ -36,6 +36,8 @@ use printable::printable;
 
 /// The word for an object that is Ready because it is stopped on purpose.
 const STOPPED: &str = "Stopped";
+/// Replaces a summary that would hide that an app is down.
+const UNAVAILABLE: &str = "Unavailable";
 
 /// When to use colors.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -99,7 +101,14 @@ pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
 pub(crate) fn summary_word(status: &Value) -> Option<&str> {
     let summary = status["summary"].as_str()?;
     let is_stopped = summary == Summary::Ready.as_str() && status["reason"] == Reason::Stopped.as_str();
-    Some(if is_stopped { STOPPED } else { summary })
+    let is_calm = [Summary::Ready, Summary::Paused].iter().any(|it| it.as_str() == summary);
+    let availability = &status["availability"];
+    let is_down = is_calm && availability["state"] == UNAVAILABLE && availability["reason"] != STOPPED;
+    Some(match (is_stopped, is_down) {
+        (true, _) => STOPPED,
+        (_, true) => UNAVAILABLE,
+        _ => summary,
+    })
 }
 
 /// Where a command writes. Clones share the same streams.
@@ -386,7 +395,7 @@ impl Output {
             STOPPED => ("○", Style::Dim),
             "Progressing" | "Removing" => ("●", Style::Pending),
             "Waiting" | "Paused" => ("●", Style::Pending),
-            "NeedsYou" | "Degraded" | "Failed" => ("✗", Style::Error),
+            "NeedsYou" | "Degraded" | "Failed" | UNAVAILABLE => ("✗", Style::Error),
             _ => return word.to_owned(),
         };
         paint(style, &format!("{} {word}", self.symbol(symbol)))

@@ -18,7 +18,7 @@ pub struct Availability {
 pub enum AvailabilityState {
     /// A visitor can open the app.
     Available,
-    /// The app is closed for an operation, and opens again afterwards. Requests wait for up to 30 seconds.
+    /// The app is closed for an operation. If it was available before, requests wait for up to 30 seconds.
     Maintenance,
     /// A visitor can't open the app.
     Unavailable,
@@ -49,9 +49,9 @@ pub enum AvailabilityReason {
     Stopped,
     /// The app is being removed.
     Removing,
-    /// A disk with the app's data is not connected.
+    /// A disk or folder that the app needs is missing.
     DiskMissing,
-    /// A service is not running or not responding.
+    /// A service is not running, not responding or failing its health check.
     ServiceDown,
     /// The reverse proxy is down, or doesn't serve the app's route.
     RouteDown,
@@ -66,6 +66,10 @@ impl Availability {
 
     pub fn is_available(self) -> bool {
         self.state == AvailabilityState::Available
+    }
+
+    pub fn is_maintenance(self) -> bool {
+        self.state == AvailabilityState::Maintenance
     }
 }
 

@@ -3,7 +3,6 @@
 use clap::Args;
 use hearth_kinds::App;
 use hearth_kinds::access::{Access, Audience};
-use hearth_meta::{Reason, Summary};
 use serde_json::json;
 
 use super::install::parse_app;
@@ -33,7 +32,7 @@ pub(super) async fn run(args: ConfirmSetup, client: &Client, out: &Output) -> Ou
         out.note(&format!("{target} is not waiting for setup confirmation"));
         return Ok(Exit::Done);
     }
-    if app.common().summary != Some(Summary::Ready) || app.common().reason == Some(Reason::Stopped) {
+    if !crate::wait::status_text::status_of(&app).is_available() {
         let risk = format!(
             "{target} is not running; if it has no admin account yet, its first visitor will become the admin"
         );

@@ -2,7 +2,8 @@
 
 use clap::Args;
 use hearth_charts::yaml;
-use hearth_kinds::AppSpec;
+use hearth_kinds::app::AvailabilityReason;
+use hearth_kinds::{AppSpec, AppStatus};
 use hearth_meta::Summary;
 use hearth_meta::labels::RESTART_REQUESTED_AT;
 use serde_json::json;
@@ -79,11 +80,36 @@ pub(super) async fn restart(args: Restart, client: &Client, out: &Output) -> Out
     if args.show {
         out.data(&yaml::to_string(&patch_as_manifest(&target, &change)));
     }
-    client.patch(&target, &change).await?;
-    let result = if is_stopped { "starting" } else { "restarting" };
-    out.record(&target, result);
-    out.note(&format!("{target} is {result}"));
+    let action = if is_stopped { ("start", "starting") } else { ("restart", "restarting") };
+    report(&target, action, client.patch_app(&target, &change).await?, out);
     wait_if(args.wait, target, client, out).await
+}
+
+/// Says that the action has begun, or else what the server waits for.
+fn report(
+    target: &Target,
+    (verb, begun): (&str, &str),
+    (app, is_paused): (serde_json::Value, bool),
+    out: &Output,
+) {
+    let availability = parse_known::<AppStatus>(&app["status"]).availability;
+    let awaited = match availability.map(|it| (it.reason, it.is_maintenance())) {
+        _ if is_paused => Some("the pause ends"),
+        Some((Some(AvailabilityReason::MachineUnreachable | AvailabilityReason::BackendUnavailable), _)) => {
+            Some("its machine responds")
+        }
+        _ if verb == "stop" => None,
+        Some((Some(AvailabilityReason::DiskMissing), _)) => Some("its disk or folder is back"),
+        Some((reason, true)) if reason != Some(AvailabilityReason::Restarting) => {
+            Some("the current operation ends")
+        }
+        _ => None,
+    };
+    out.record(target, if awaited.is_some() { "waiting" } else { begun });
+    out.note(&match awaited {
+        Some(event) => format!("{target} will {verb} when {event}"),
+        None => format!("{target} is {begun}"),
+    });
 }
 
 async fn wait_if(is_requested: bool, target: Target, client: &Client, out: &Output) -> Outcome {
@@ -101,17 +127,14 @@ pub(super) async fn run(args: Power, state: &str, client: &Client, out: &Output)
         out.data(&yaml::to_string(&patch_as_manifest(&target, &json!({ "spec": { "state": state } }))));
     }
     let is_unchanged = before.spec()["state"].as_str().unwrap_or("Running") == state;
-    client.patch(&target, &json!({ "spec": { "state": state } })).await?;
-    let result = match (is_unchanged, state) {
-        (true, _) => "unchanged",
-        (false, "Running") => "starting",
-        (false, _) => "stopping",
-    };
-    out.record(&target, result);
-    out.note(&match is_unchanged {
-        true => format!("{target}: the state is already {state}"),
-        false => format!("{target} is {result}"),
-    });
+    let response = client.patch_app(&target, &json!({ "spec": { "state": state } })).await?;
+    if is_unchanged {
+        out.record(&target, "unchanged");
+        out.note(&format!("{target}: the state is already {state}"));
+    } else {
+        let action = if state == "Running" { ("start", "starting") } else { ("stop", "stopping") };
+        report(&target, action, response, out);
+    }
     wait_if(args.wait, target, client, out).await
 }
 

@@ -4,7 +4,10 @@ use hearth_meta::duration;
 use hearth_meta::{Summary, Timestamp};
 use serde_json::Value;
 
-use super::{Output, STOPPED, Style, display_width, one_line, paint, placement, strip_colors, summary_word};
+use super::{
+    Output, STOPPED, Style, UNAVAILABLE, display_width, one_line, paint, placement, strip_colors,
+    summary_word,
+};
 
 /// Columns are not cut below this width; the terminal wraps the line instead.
 const MIN_WIDTH: usize = 16;
@@ -74,8 +77,10 @@ impl Table {
             // Only the rows of some kinds have their whole object.
             let word = summary_word(&row["object"]["status"]);
             let mut row = read_row(row, &columns, definitions, options, now);
-            if let (Some(STOPPED), Some(cell)) = (word, status.and_then(|index| row.cells.get_mut(index))) {
-                STOPPED.clone_into(cell);
+            if let (Some(word @ (STOPPED | UNAVAILABLE)), Some(cell)) =
+                (word, status.and_then(|index| row.cells.get_mut(index)))
+            {
+                word.clone_into(cell);
             }
             row.summary = status.and_then(|index| Some((index, summary_rank(row.cells.get(index)?)?)));
             match self.rows.iter_mut().find(|old| old.key == row.key && !row.key.is_empty()) {
@@ -233,7 +238,8 @@ fn summary_rank(word: &str) -> Option<usize> {
         Summary::Paused,
         Summary::Ready,
     ];
-    ORDER.iter().map(|summary| summary.as_str()).chain([STOPPED]).position(|known| known == word)
+    let summaries = ORDER.iter().map(|summary| summary.as_str());
+    [UNAVAILABLE].into_iter().chain(summaries).chain([STOPPED]).position(|known| known == word)
 }
 
 fn format_row(cells: &[String], widths: &[usize], out: &Output) -> String {

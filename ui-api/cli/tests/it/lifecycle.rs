@@ -25,6 +25,36 @@ async fn stop_and_start_set_spec_state() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn restart_of_a_paused_app_says_that_it_waits() {
+    let server = TestServer::start().await;
+    server.create_app("photos").await;
+    for scope in ["app/photos", "--all"] {
+        server.run(&["pause", scope]).await;
+        for verb in ["restart", "stop", "start"] {
+            let printed = server.run(&[verb, "photos"]).await.stderr;
+            assert!(printed.ends_with(&format!("app/photos will {verb} when the pause ends\n")), "{printed}");
+            assert!(printed.contains(" is paused until 2"), "{printed}");
+        }
+        server.run(&["resume", scope]).await;
+        assert_eq!(server.run(&["restart", "photos"]).await.stderr, "app/photos is restarting\n");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn list_shows_that_a_paused_app_is_unavailable() {
+    let server = TestServer::start().await;
+    server.create_app("photos").await;
+    let key = Key::new("App", "household", "photos");
+    let app = server.store.get(&key).unwrap();
+    let availability = serde_json::json!({ "state": "Unavailable", "reason": "ServiceDown" });
+    let status =
+        serde_json::json!({ "summary": "Paused", "observedGeneration": 1, "availability": availability });
+    server.store.update_status(&key, app.uid(), status).await.unwrap();
+    let list = server.run(&["get", "apps"]).await.stdout;
+    assert!(list.contains("✗ Unavailable"), "{list}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn pause_and_resume_set_annotation() {
     let server = TestServer::start().await;
     server.create_app("photos").await;

@@ -9,7 +9,8 @@ const lines = readFileSync(`${import.meta.dirname}/../../e2e/reasons.jsonl`, 'ut
   .split('\n');
 const examples = lines.map((line): Overview => JSON.parse(line));
 const reasonOf = ({ issues, work }: Overview) => issues[0]?.reason ?? work[0]?.chain.at(-1)?.reason;
-const fine: Overview = { sentence: { code: 'Fine', count: 0, text: '' }, issues: [], work: [] };
+const apps = { total: 0, available: 0 };
+const fine: Overview = { sentence: { code: 'Fine', count: 0, text: '' }, apps, issues: [], work: [] };
 const example = (reason: string) => examples.find((overview) => reasonOf(overview) === reason) ?? fine;
 
 test('every reason and fix of the server has words', () => {

@@ -3,10 +3,8 @@
 //! An App, its Containers and its events may contain passwords, so members get only a [`SharedApp`] of them.
 
 use hearth_api::overview::{SharedApp, ShortcutTile};
-use hearth_controllers::support::silence::Silence;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::access::{Access, Audience};
-use hearth_kinds::route::RouteMode;
 use hearth_kinds::{App, HOUSEHOLD, Route, Shortcut, User};
 use hearth_meta::labels;
 use hearth_wire::{AccessRequest, Caller};
@@ -78,7 +76,7 @@ fn shared_app(store: &Store, caller: &Caller, app: &Object) -> Option<SharedApp>
     {
         return None;
     }
-    let (route, status) = (store.find::<Route>(&key.namespace, &key.name), app.status_of::<App>()?);
+    let status = app.status_of::<App>()?;
     Some(SharedApp {
         namespace: key.namespace,
         name: key.name,
@@ -89,8 +87,7 @@ fn shared_app(store: &Store, caller: &Caller, app: &Object) -> Option<SharedApp>
         port: status.port.and_then(|port| port.try_into().ok()),
         secure_context: app.spec_of::<App>()?.secure_context,
         name_unpublished: status.name_unpublished,
-        is_serving: route.is_some_and(|route| route.spec.mode == RouteMode::Upstream)
-            && Silence::find(store, app.node()).is_none(),
+        is_serving: status.is_available(),
     })
 }
 

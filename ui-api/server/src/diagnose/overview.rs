@@ -135,7 +135,9 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
 }
 
 fn count_apps(objects: &Objects) -> AppCounts {
-    let apps = || objects.iter().filter(|object| object.is::<App>());
+    let is_copy =
+        |app: &Object| app.metadata.labels.as_ref().is_some_and(|all| all.contains_key(RESTORE_TEST));
+    let apps = || objects.iter().filter(|object| object.is::<App>() && !is_copy(object));
     let available = apps().filter(|app| app.status_of::<App>().is_some_and(|status| status.is_available()));
     AppCounts { total: apps().count(), available: available.count() }
 }
@@ -155,6 +157,8 @@ fn is_urgent(issue: &Issue) -> bool {
 
 fn is_unready(object: &Object) -> bool {
     match summary_of(object) {
+        // A pause is no issue by itself, but nothing repairs an app that is down during one.
+        Some(Summary::Paused) if diagnosis::is_down(object) => true,
         Some(summary) => object.is_terminating() || !matches!(summary, Summary::Ready | Summary::Paused),
         None => {
             Target::from_reference(&object.key().reference()).is_some_and(|target| target.is_reconciled())

@@ -75,6 +75,26 @@ fn advises_to_install_samba_only_if_it_is_missing() {
 }
 
 #[test]
+fn paused_app_that_is_down_is_an_issue() {
+    let paused = |name: &str, availability: Value| {
+        let mut app = object("App", name, "Paused", "Paused");
+        app["status"]["availability"] = availability;
+        app
+    };
+    let mut copy = paused("copy", json!({ "state": "Available" }));
+    copy["metadata"]["labels"] = json!({ hearth_meta::labels::RESTORE_TEST: "1" });
+    let apps = [
+        copy,
+        paused("up", json!({ "state": "Available" })),
+        paused("off", json!({ "state": "Unavailable", "reason": "Stopped" })),
+        paused("down", json!({ "state": "Unavailable", "reason": "ServiceDown" })),
+    ];
+    assert_eq!(issues(&apps), ["Paused: down"]);
+    let counts = overview(&apps).apps;
+    assert_eq!((counts.available, counts.total), (1, 3));
+}
+
+#[test]
 fn import_counts_as_work_only_with_a_plan() {
     let mut import = object("Import", "proxy", "Waiting", "DependencyNotReady");
     import["metadata"] = json!({ "name": "proxy", "uid": "proxy" });

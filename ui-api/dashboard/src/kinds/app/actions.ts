@@ -15,6 +15,9 @@ export function patchApp(app: App, change: object): Promise<App> {
 export const startApp = (app: App) => patchApp(app, { spec: { state: 'Running' } });
 export const stopApp = (app: App) => patchApp(app, { spec: { state: 'Stopped' } });
 
+/** A stopped or paused app does not restart on request. */
+export const canRestart = ({ spec, status }: App) => spec.state !== 'Stopped' && status?.summary !== 'Paused';
+
 /** The server stores the request and does the rest, so the page may be closed at once. */
 export function restartApp(app: App): Promise<App> {
   return patchApp(app, {

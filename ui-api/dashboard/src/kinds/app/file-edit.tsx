@@ -10,7 +10,7 @@ import { Button } from '../../ui/button';
 import { LineDiff } from '../../ui/line-diff';
 import { Sheet } from '../../ui/sheet';
 import { Failure, Loading } from '../../ui/states';
-import { restartApp } from './actions';
+import { canRestart, restartApp } from './actions';
 
 const texts = t.remedies.fileEdit;
 
@@ -72,7 +72,7 @@ export function RevertFileDialog({ onClose, ...props }: FileEditProps & { onClos
     if (shouldRestart) await restartApp(app);
   }, onClose);
   // A service restarts automatically when one of its mounted files changes.
-  const needsRestart = app.spec.state !== 'Stopped' && !data?.place.value;
+  const needsRestart = canRestart(app) && !data?.place.value;
   const obstacle = data && findObstacle(data);
   const unavailable = revert.unavailable || obstacle || (revert.isAsked && t.shell.asked(texts.revert));
   const reload = () => {

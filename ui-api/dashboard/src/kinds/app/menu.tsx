@@ -11,7 +11,7 @@ import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
-import { checkNow, pauseRepairs, startApp, stopApp } from './actions';
+import { canRestart, checkNow, pauseRepairs, startApp, stopApp } from './actions';
 import { PauseDialog } from './pause-dialog';
 import { RemoveDialog } from './remove-dialog';
 import { RestartDialog } from './restart-dialog';
@@ -70,7 +70,7 @@ function UsedMenu({ app, hasDetails = true }: AppMenuProps) {
           <Menu.Item disabled={off} onClick={() => setDialog('update')} leftSection={<Download className="i" />}>
             {t.update.update}
           </Menu.Item>
-          {!isStopped && !isPaused && (
+          {canRestart(app) && (
             <Menu.Item disabled={off} onClick={() => setDialog('restart')} leftSection={<RotateCw className="i" />}>
               {menu.restart}
             </Menu.Item>

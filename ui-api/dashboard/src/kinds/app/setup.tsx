@@ -12,7 +12,7 @@ import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
 import { patchApp } from './actions';
 import { openUrl } from './address';
-import { appName, awaitsSetup, canOpen, runsWithoutWebUi } from './status';
+import { appName, awaitsSetup, canOpen, isAvailable } from './status';
 
 const texts = t.access.setup;
 
@@ -75,7 +75,7 @@ function ConfirmSheet({ app, onClose }: { app: App; onClose: () => void }) {
       <div className="acts">
         <Button
           look="main"
-          unavailable={canOpen(app) || runsWithoutWebUi(app) ? confirm.unavailable : texts.notRunning}
+          unavailable={isAvailable(app) ? confirm.unavailable : texts.notRunning}
           onClick={() => confirm.run()}
         >
           {texts.yes}

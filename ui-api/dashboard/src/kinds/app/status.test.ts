@@ -15,21 +15,19 @@ function app(name: string, status: object = {}, rest: object = {}): App {
   } as App;
 }
 
-const services = (summary: string) => [{ name: 'web', type: 'Service', container: 'a-web', summary }];
+const up = { url: 'http://a.local', availability: { state: 'Available' } };
+const down = (reason: string, state = 'Unavailable') => ({ url: 'http://a.local', availability: { state, reason } });
 
 describe('appState', () => {
   test.each([
-    [{ summary: 'Ready', url: 'http://a.local', services: services('Ready') }, 'ready', true],
-    [
-      { summary: 'Degraded', reason: 'CrashLoopBackOff', url: 'http://a.local', services: services('Ready') },
-      'flaw',
-      true,
-    ],
-    [
-      { summary: 'Degraded', reason: 'CrashLoopBackOff', url: 'http://a.local', services: services('Waiting') },
-      'fault',
-      false,
-    ],
+    [{ summary: 'Ready', ...up }, 'ready', true],
+    [{ summary: 'Ready', ...down('Stopped') }, 'stopped', false],
+    [{ summary: 'Ready', ...down('ServiceDown') }, 'fault', false],
+    [{ summary: 'Paused', ...down('ServiceDown') }, 'fault', false],
+    [{ summary: 'Waiting', ...down('DiskMissing') }, 'wait', false],
+    [{ summary: 'Progressing', ...down('BackingUp', 'Maintenance') }, 'busy', false],
+    [{ summary: 'Degraded', reason: 'CrashLoopBackOff', ...up }, 'flaw', true],
+    [{ summary: 'Degraded', reason: 'CrashLoopBackOff', ...down('ServiceDown') }, 'fault', false],
     [{ summary: 'NeedsYou', reason: 'SecretNotFound' }, 'need', false],
   ])('%o is shown as %s', (status, mark, canOpen) => {
     expect(appState(app('a', status), NOW)).toMatchObject({ mark, canOpen });

@@ -1,4 +1,4 @@
-/** The state of an app in words. Pure; every screen uses the same. */
+/** Puts the state that the server reports for an app into words. Pure; every screen uses the same. */
 
 import type { SharedApp } from '../../api/overview';
 import { type App, type CommonStatus, type Container, DISPLAY_NAME } from '../../api/resources';
@@ -50,17 +50,9 @@ export function unknownSince({ status }: Pick<App, 'status'>): Date | undefined 
   return Number.isNaN(since.getTime()) ? undefined : since;
 }
 
-/** Whether the app's page answers now. */
-export function canOpen({ spec, status, metadata }: App): boolean {
-  if (unknownSince({ status })) return false;
-  const services = status?.services ?? [];
-  const main =
-    services.find(({ name }) => name === spec.mainService) ?? services.find(({ type }) => type === 'Service');
-  // A new version runs for a while before users are let in.
-  const isOnTrial = status?.update?.phase === 'Starting';
-  const answers = !isOnTrial && !status?.stoppedFor && (main?.summary === 'Ready' || main?.summary === 'Paused');
-  return Boolean(status?.url) && answers && spec.state !== 'Stopped' && !metadata.deletionTimestamp;
-}
+export const isAvailable = ({ status }: App) => status?.availability?.state === 'Available';
+
+export const canOpen = (app: App) => isAvailable(app) && Boolean(app.status?.url);
 
 export function pausedUntil(app: Pick<App, 'metadata'>, now: Date): Date | undefined {
   const until = new Date(app.metadata.annotations?.[PAUSED_UNTIL] ?? '');
@@ -73,9 +65,10 @@ export function reasonOf(status: App['status'] | Container['status']): string {
 }
 
 export function appState(app: App, now: Date): AppState {
-  const { status, metadata, spec } = app;
+  const { status, metadata } = app;
   const { states } = t.app;
   const isOpen = canOpen(app);
+  const reason = status?.availability?.reason;
   const state = (mark: Mark, words: { sentence: string; short: string }) => ({ mark, ...words, canOpen: isOpen });
   const pause = pausedUntil(app, now);
   const since = unknownSince(app);
@@ -85,31 +78,33 @@ export function appState(app: App, now: Date): AppState {
     const time = since.toDateString() === now.toDateString() ? clock(since) : dayAndTime(since);
     return state('wait', { sentence: t.machines.appUnknownSince(time), short: t.machines.unknownSince(time) });
   }
-  if (pause) return state('paused', t.app.pausedUntil(clock(pause)));
-  if (status?.stoppedFor) {
-    const byOperation: Record<string, Parameters<typeof state>[1]> = {
-      move: t.machines.move.state,
-      return: t.machines.move.state,
-      restore: states.restoring,
-      import: states.importing,
-      export: states.exporting,
-    };
-    return state('busy', byOperation[status.stoppedFor.split('/')[0] ?? ''] ?? states.backingUp);
-  }
+  if (pause && (!reason || reason === 'Stopped')) return state('paused', t.app.pausedUntil(clock(pause)));
+  const operations: Record<string, Parameters<typeof state>[1]> = {
+    Restarting: states.restarting,
+    BackingUp: states.backingUp,
+    Restoring: states.restoring,
+    Moving: t.machines.move.state,
+    Importing: states.importing,
+    Exporting: states.exporting,
+  };
+  const operation = operations[reason ?? ''];
+  if (operation) return state('busy', operation);
   const update = updateProgress(app);
   if (update && (status?.summary === 'Ready' || status?.summary === 'Progressing')) return state('busy', update);
   switch (status?.summary) {
     case 'Ready':
-      return spec.state === 'Stopped' ? state('stopped', states.stopped) : state('ready', states.ready);
+      if (reason === 'Stopped') return state('stopped', states.stopped);
+      return reason ? state('fault', states.unavailable) : state('ready', states.ready);
     case 'Progressing':
       return { ...state('busy', states.changing), ...progressState(status.progress) };
     case 'Waiting':
       return state('wait', trouble(app));
-    case 'NeedsYou':
     case 'Paused':
+      return reason && reason !== 'Stopped' ? state('fault', states.unavailable) : state('need', trouble(app));
+    case 'NeedsYou':
       return state('need', trouble(app));
     case 'Degraded':
-      return state(isOpen ? 'flaw' : 'fault', trouble(app));
+      return state(isAvailable(app) ? 'flaw' : 'fault', trouble(app));
     case 'Failed':
       return state('fault', trouble(app));
     default:
@@ -138,9 +133,7 @@ export function progressState(progress: CommonStatus['progress']): Partial<AppSt
   };
 }
 
-export function runsWithoutWebUi({ spec, status }: App): boolean {
-  return !status?.url && status?.summary === 'Ready' && spec.state !== 'Stopped';
-}
+export const runsWithoutWebUi = (app: App) => isAvailable(app) && !app.status?.url;
 
 /** Whether only the user who installed the app may open it yet. */
 export function awaitsSetup({ spec }: App): boolean {

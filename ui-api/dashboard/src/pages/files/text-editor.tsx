@@ -10,7 +10,7 @@ import { findSyntaxError, formatOf } from '../../components/editor/syntax';
 import { UnsavedGuard } from '../../components/editor/unsaved-guard';
 import YamlEditor from '../../components/editor/yaml-editor';
 import { useAction, useConnectionReason } from '../../components/use-action';
-import { restartApp } from '../../kinds/app/actions';
+import { canRestart, restartApp } from '../../kinds/app/actions';
 import { appName } from '../../kinds/app/status';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -118,13 +118,13 @@ function Draft({ app, place, title, opened }: EditorProps & { opened: FileText }
 /** A service is replaced when a file of its Secret changes, so only the others need a restart. */
 function Saved({ app, isMounted }: { app: App; isMounted: boolean }) {
   const restart = useAction(() => restartApp(app));
-  const isStopped = app.spec.state === 'Stopped';
-  const needsRestart = !isStopped && !isMounted && !restart.isAsked;
+  const isDeferred = !canRestart(app);
+  const needsRestart = !isDeferred && !isMounted && !restart.isAsked;
   return (
     <>
       <div className="acts">
         <p role="status">
-          {texts.saved} {isStopped ? texts.atStart : needsRestart ? texts.needsRestart : texts.restarts}
+          {texts.saved} {isDeferred ? texts.atStart : needsRestart ? texts.needsRestart : texts.restarts}
         </p>
         {needsRestart && (
           <Button look="main" unavailable={restart.unavailable} onClick={() => restart.run()}>

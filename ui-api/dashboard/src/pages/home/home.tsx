@@ -1,12 +1,11 @@
 import { Fragment, lazy, Suspense, useState } from 'react';
 import { openedBundle } from '../../api/bundle';
-import { isAwake, isOutage, useOverview } from '../../api/overview';
+import { isAwake, useOverview } from '../../api/overview';
 import { isMember } from '../../api/role';
 import { isHosted } from '../../api/sign-in';
 import { IssueList } from '../../components/issue-list';
 import { sentenceOf } from '../../components/issue-words';
 import { useTitle } from '../../components/use-title';
-import { canOpen } from '../../kinds/app/status';
 import { hasOffer, updateProgress } from '../../kinds/app/updates/status';
 import { useHome } from '../../kinds/app/use-home';
 import { useNow } from '../../lib/clock';
@@ -36,11 +35,8 @@ export default function HomePage() {
   useTitle(t.home.title);
   if (home.denial) return <Forbidden />;
   if (!home.isComplete || !overview) return <Loading lines={6} />;
-  const { sharedApps = [], appRequests = [] } = overview;
+  const { apps: counts, sharedApps = [], appRequests = [] } = overview;
   const issues = overview.issues.filter(isAwake);
-  // Apps keep their last status while Docker or the proxy is down.
-  const isMachineDown = overview.issues.some(isOutage);
-  const open = home.apps.filter(canOpen).length + sharedApps.filter(({ isServing }) => isServing).length;
   const total = home.apps.length + sharedApps.length;
   const updating = home.apps.filter(updateProgress).length;
   const isOnlyUpdating = overview.sentence.code === 'Working' && overview.sentence.count === updating;
@@ -56,7 +52,7 @@ export default function HomePage() {
         ))}
       </h1>
       <div className="report soft">
-        <span>{total === 0 ? t.home.firstReport : !isMachineDown && t.home.report(open, total)}</span>
+        <span>{total === 0 ? t.home.firstReport : counts && t.home.report(counts.available, counts.total)}</span>
         <Pointers
           issues={issues.length}
           requests={isMember() || openedBundle() ? 0 : appRequests.length}

@@ -2,7 +2,7 @@ import { useMachineAddress } from '../../api/addresses';
 import { useFurtherMachine } from '../../api/machines';
 import type { InstallPlan } from '../../api/plan';
 import { InstallProgress, usePlannedApp } from '../../kinds/app/first-steps';
-import { appState, awaitsSetup } from '../../kinds/app/status';
+import { appState, awaitsSetup, isAvailable } from '../../kinds/app/status';
 import { useNow } from '../../lib/clock';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -21,7 +21,7 @@ export function FirstSignIn({ plan, onClose }: { plan: InstallPlan; onClose: () 
   const address = machine ? (machine.status?.address ?? machine.metadata.name) : ofServer;
   const [app, now] = [usePlannedApp(plan.app), useNow()];
   const state = app && appState(app, now);
-  const isReady = state?.canOpen || state?.mark === 'ready';
+  const isReady = app && isAvailable(app);
   const pendingTitle = !state || state.mark === 'busy' ? texts.title : texts.notReady;
   const title = (isReady ? texts.ready : pendingTitle)(plan.title);
   const foot = (

@@ -6,6 +6,8 @@ export const app: Translation['app'] = {
     stopped: { sentence: 'ist gestoppt', short: 'Gestoppt' },
     removing: { sentence: 'wird entfernt', short: 'Wird entfernt' },
     downloading: { sentence: 'wird heruntergeladen', short: 'Wird geladen' },
+    restarting: { sentence: 'startet neu', short: 'Startet neu' },
+    unavailable: { sentence: 'ist nicht verfügbar', short: 'Nicht verfügbar' },
     starting: { sentence: 'startet', short: 'Startet' },
     connecting: { sentence: 'richtet die URL ein', short: 'URL wird eingerichtet' },
     changing: { sentence: 'wird eingerichtet', short: 'Wird eingerichtet' },

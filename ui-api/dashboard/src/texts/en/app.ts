@@ -5,6 +5,8 @@ export const app = {
     stopped: { sentence: 'is stopped', short: 'Stopped' },
     removing: { sentence: 'is being removed', short: 'Removing' },
     downloading: { sentence: 'is downloading', short: 'Downloading' },
+    restarting: { sentence: 'is restarting', short: 'Restarting' },
+    unavailable: { sentence: 'is unavailable', short: 'Unavailable' },
     starting: { sentence: 'is starting', short: 'Starting' },
     connecting: { sentence: 'is setting up its URL', short: 'Setting up URL' },
     changing: { sentence: 'is being set up', short: 'Setting up' },

@@ -6,6 +6,8 @@ export const app: Translation['app'] = {
     stopped: { sentence: 'está detenida', short: 'Detenida' },
     removing: { sentence: 'se está quitando', short: 'Quitando' },
     downloading: { sentence: 'se está descargando', short: 'Descargando' },
+    restarting: { sentence: 'se está reiniciando', short: 'Reiniciando' },
+    unavailable: { sentence: 'no está disponible', short: 'No disponible' },
     starting: { sentence: 'se está iniciando', short: 'Iniciando' },
     connecting: { sentence: 'está configurando su URL', short: 'Configurando URL' },
     changing: { sentence: 'se está preparando', short: 'Preparando' },

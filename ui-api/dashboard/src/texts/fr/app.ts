@@ -8,6 +8,8 @@ export const app: Translation['app'] = {
     stopped: { sentence: 'est à l’arrêt', short: 'À l’arrêt' },
     removing: { sentence: 'est en cours de retrait', short: 'Retrait en cours' },
     downloading: { sentence: 'se télécharge', short: 'Téléchargement' },
+    restarting: { sentence: 'redémarre', short: 'Redémarrage' },
+    unavailable: { sentence: 'est indisponible', short: 'Indisponible' },
     starting: { sentence: 'démarre', short: 'Démarrage' },
     connecting: { sentence: 'configure son URL', short: 'Configuration de l’URL' },
     changing: { sentence: 'est en cours de configuration', short: 'Configuration' },

@@ -4,7 +4,8 @@ use hearth_api::overview::{Diagnosis, Params, Severity};
 use hearth_api::resource::Target;
 use hearth_controllers::apps::image::is_unknown_image;
 use hearth_engine::Object;
-use hearth_kinds::container::{ContainerType, OUT_OF_MEMORY};
+use hearth_kinds::app::AvailabilityReason;
+use hearth_kinds::container::OUT_OF_MEMORY;
 use hearth_kinds::{App, Container, Folder, HOUSEHOLD, HostFile, Image, Share, Volume};
 use hearth_meta::quantity::parse_bytes;
 use hearth_meta::{ObjectRef, Reason, Summary};
@@ -166,7 +167,7 @@ pub(super) fn severity(diagnosis: Diagnosis, subject: &Object, cause: &Object) -
             _,
         ) => Severity::NeedsYou,
         (_, Some(Summary::Failed)) => Severity::Failed,
-        (_, Some(Summary::Degraded)) if is_main_service_down(subject) => Severity::Failed,
+        (_, Some(Summary::Degraded)) if is_down(subject) => Severity::Failed,
         (_, Some(Summary::NeedsYou)) | (Diagnosis::WrongPort | Diagnosis::LoopbackOnly, _) => {
             Severity::NeedsYou
         }
@@ -175,12 +176,12 @@ pub(super) fn severity(diagnosis: Diagnosis, subject: &Object, cause: &Object) -
     }
 }
 
-fn is_main_service_down(app: &Object) -> bool {
-    let services = || app.status_of::<App>().into_iter().flat_map(|status| &status.services);
-    let name = app.spec_of::<App>().and_then(|spec| spec.main_service.as_ref());
-    let named = services().find(|service| Some(&service.name) == name);
-    let main = named.or_else(|| services().find(|service| service.r#type == ContainerType::Service));
-    main.is_some_and(|main| main.summary != Summary::Ready)
+/// Whether an object is an App that should be available and is not.
+pub(super) fn is_down(object: &Object) -> bool {
+    let availability = object.status_of::<App>().and_then(|status| status.availability);
+    availability.is_some_and(|it| {
+        !it.is_available() && !it.is_maintenance() && it.reason != Some(AvailabilityReason::Stopped)
+    })
 }
 
 /// Facts about a cause that texts can name.

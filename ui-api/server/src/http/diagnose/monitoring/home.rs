@@ -109,6 +109,9 @@ fn add_apps(text: &mut String, access: &ServerAccess) {
     }
     gauge(text, "hearth_app_info", "Version and machine of the app", infos);
     gauge(text, "hearth_app_state", "Whether the app is in this state", states);
+    let is_available = |app: &Object| app.status_of::<App>().is_some_and(|status| status.is_available());
+    let open = Vec::from_iter(apps.iter().map(|app| (of_app(app, &[]), u8::from(is_available(app)))));
+    gauge(text, "hearth_app_available", "Whether a visitor can open the app", open);
     gauge(text, "hearth_app_update_available", "Whether the app has an update", available);
     gauge(text, "hearth_app_update_held", "Whether a failed or skipped update is on hold", held);
     for (quantity, name, help) in APP_USAGE {
