@@ -100,11 +100,17 @@ pub(super) struct ConnectionOptions<'a> {
     pub(super) waits: bool,
     /// Replaces the current time, for tests.
     pub(super) now: Option<Timestamp>,
+    /// A simulated server in this process, which replaces that of the kubeconfig file.
+    pub(super) in_process: Option<&'a kube::Client>,
 }
 
 impl ConnectionOptions<'_> {
     /// Creates the client without sending a request.
     pub(super) async fn client(&self) -> Result<Client, Failure> {
+        if let Some(http) = self.in_process {
+            let client = Client::in_process(http.clone(), self.namespace.unwrap_or(HOUSEHOLD));
+            return Ok(Client { now: self.now, ..client });
+        }
         match self.from {
             Some(file) => Client::from_bundle(file, self.namespace),
             None => {
@@ -182,7 +188,6 @@ impl Client {
     }
 
     /// Creates a client of a server in this process.
-    #[cfg(feature = "simulation")]
     pub(crate) fn in_process(http: kube::Client, namespace: &str) -> Self {
         Self::new(http, "this process".into(), namespace.to_owned())
     }

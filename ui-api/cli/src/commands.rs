@@ -317,14 +317,14 @@ pub(crate) fn parse_args(args: impl IntoIterator<Item = OsString>) -> Result<Cli
     Ok(Cli { is_json: json_flag::is_set(&matches), is_dry_run: json_flag::is_dry_run(&matches), ..cli })
 }
 
-pub(crate) async fn dispatch(cli: Cli, now: Option<Timestamp>, out: &Output) -> Outcome {
+pub(crate) async fn dispatch(cli: Cli, now: Option<Timestamp>, in_process: Option<&kube::Client>, out: &Output) -> Outcome {
     let (out, is_dry_run) = (if cli.is_json { out.with_document() } else { out.clone() }, cli.is_dry_run);
-    let outcome = Box::pin(run_command(cli, now, &out)).await;
+    let outcome = Box::pin(run_command(cli, now, in_process, &out)).await;
     out.print_document(outcome.is_err(), is_dry_run);
     outcome
 }
 
-async fn run_command(cli: Cli, now: Option<Timestamp>, out: &Output) -> Outcome {
+async fn run_command(cli: Cli, now: Option<Timestamp>, in_process: Option<&kube::Client>, out: &Output) -> Outcome {
     let GlobalOptions { kubeconfig, context, namespace, from, server, timeout, .. } = &cli.globals;
     let connection = ConnectionOptions {
         kubeconfig: kubeconfig.as_deref(),
@@ -335,6 +335,7 @@ async fn run_command(cli: Cli, now: Option<Timestamp>, out: &Output) -> Outcome 
         timeout: *timeout,
         waits: cli.command.waits(),
         now,
+        in_process,
     };
     match cli.command {
         Command::Serve(options) if server_dir::bypasses_agent(&options) => {

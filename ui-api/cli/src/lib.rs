@@ -91,6 +91,16 @@ pub async fn run_captured_at(
     }
 }
 
+/// Runs a command line against a simulated server in this process, at that server's time.
+#[cfg(feature = "simulation")]
+pub async fn run_in_process(args: Vec<OsString>, server: kube::Client, now: Timestamp, out: &Output) -> Exit {
+    let outcome = match parse_args(args) {
+        Ok(cli) => Box::pin(dispatch(cli, Some(now), Some(&server), out)).await,
+        Err(error) => Err(Failure::usage(error.to_string())),
+    };
+    exit_of(outcome, out)
+}
+
 async fn run_until_interrupted(cli: Cli, out: &Output) -> Exit {
     // Installed before any work, so that an early interrupt does not kill the process.
     let mut interrupts = match signal(SignalKind::interrupt()) {
@@ -122,7 +132,7 @@ async fn run_until_interrupted(cli: Cli, out: &Output) -> Exit {
 }
 
 async fn run_command(cli: Cli, now: Option<Timestamp>, out: &Output) -> Exit {
-    exit_of(Box::pin(dispatch(cli, now, out)).await, out)
+    exit_of(Box::pin(dispatch(cli, now, None, out)).await, out)
 }
 
 fn exit_of(outcome: Outcome, out: &Output) -> Exit {

@@ -54,7 +54,7 @@ use crate::apps::catalog::Catalog;
 use crate::auth::admin_credential::AdminCredential;
 use crate::auth::app_sessions::AppSessions;
 use crate::auth::authentication::Authenticator;
-use crate::auth::limits::Limits;
+use crate::auth::limits::{Limits, Peer};
 use crate::auth::oidc::Provider;
 use crate::auth::sign_in::SignInState;
 use crate::auth::sign_in::links::DashboardAddress;
@@ -73,6 +73,7 @@ use state::{ServerAuthorizer, ServerState};
 
 /// The UNIX socket in the data directory on which root needs no token.
 pub const SOCKET: &str = "hearth.sock";
+const KUBECONFIG: &str = "admin.kubeconfig";
 
 /// The settings of a [`Server`] and the parts it serves.
 pub struct ServerOptions {
@@ -157,8 +158,8 @@ impl Server {
     /// # Errors
     /// If the address is in use, or certificates or credentials cannot be read or written.
     pub async fn start(options: ServerOptions) -> anyhow::Result<Self> {
-        let ServerOptions { store, data_dir, listen, lan_listen, containers, .. } = options;
-        let ServerOptions { engine, manifests, machine, proxy, write_timeout, .. } = options;
+        let ServerOptions { store, data_dir, machine, .. } = &options;
+        let (listen, lan_listen, proxy) = (options.listen, options.lan_listen, options.proxy.clone());
         let (listener, address) = bind(listen, "listen").await?;
         let authority = Arc::new(CertificateAuthority::open(&data_dir.join("pki"))?);
         // Not the store's clock, since clients check the certificate against the real time.
@@ -175,60 +176,11 @@ impl Server {
             listeners.push(Listener::Network(listener, Arc::new(certificate("lan.pem", names)?)));
             lan_address = Some(address);
         }
-        let socket = open_root_socket(&data_dir);
+        let socket = open_root_socket(data_dir);
         let (root_listener, socket) = socket.map(|socket| (socket.listener, socket.path)).unzip();
         listeners.extend(root_listener.map(Listener::Socket));
-        let kubeconfig = data_dir.join("admin.kubeconfig");
-        let credential = AdminCredential::load_or_create(
-            &data_dir.join("pki"),
-            &kubeconfig,
-            authority.certificate(),
-            address,
-        )?;
-        let closing = CancellationToken::new();
-        let tokens = Tokens::new(store.clone(), credential, closing.clone());
-        tokio::spawn(tokens.clone().watch_revocations());
-        let backends = machine.as_ref().map(|machine| machine.backends.clone());
-        crate::files::start(&store, backends.as_ref(), &closing);
-        let port = proxy.as_ref().map(|proxy| proxy.port);
-        let app_sessions = AppSessions::open(&store, &tokens, &data_dir, port, addresses.clone())?;
-        let outsiders = revocations::start(&store, &app_sessions, machine.as_ref(), &closing);
-        let oidc = Provider::new(&store, &tokens, &data_dir, options.app_settings, addresses.clone());
-        let api = ApiServer::new(store.clone(), Arc::new(tokens.clone()), VERSION, closing.clone())
-            .with_yaml(YamlFormat { parse: yaml_documents, write: hearth_charts::yaml::to_string })
-            // Objects that this field manager applied are deleted with their file, so no client may use its name.
-            .with_reserved_managers(&[MANAGER])
-            .with_views(kubernetes_views::views());
-        let of_proxy =
-            |it: &ProxyAccess| DashboardAddress::of_proxy(&store, addresses, it.port, it.https_port);
-        let dashboard = proxy.as_ref().map_or(DashboardAddress::Api(address), of_proxy);
-        let mut sign_in = SignInState::new(&store, backends.clone(), dashboard.clone(), &data_dir)?;
-        sign_in.has_agent = machine.as_ref().is_some_and(|machine| machine.mirror.is_some());
-        let setup = crate::auth::sign_in::setup::ensure_code(&sign_in).map(|code| (dashboard.url(), code));
-        let phones = machines::phones::Phones::new(&store, machine.as_ref());
-        let state = ServerState {
-            containers,
-            engine,
-            manifests,
-            git_sources: options.git_sources,
-            machine,
-            links: options.links.clone(),
-            catalog: Catalog::new(&data_dir),
-            issues: options.issues,
-            usage: options.usage,
-            notifier: options.notifier,
-            backup: Arc::default(),
-            meter: UsageMeter::default(),
-            node: kubernetes_views::nodes::NodeHealth::default(),
-            started: ClockReading::now(&**store.clock()),
-            closing: closing.clone(),
-        };
-        let limits = Limits::new(store.clock().clone());
-        let authenticator = Authenticator { limits: limits.clone(), tokens, app_sessions, oidc };
-        let authorizer = ServerAuthorizer::new(store.clone(), state);
-        let parts = (sign_in, options.links, backends);
-        let router = routes::router(api, authorizer, store, authenticator, parts, &data_dir);
-        let settings = ConnectionSettings { router: phones.attach(router), limits, outsiders, write_timeout };
+        let (kubeconfig, closing) = (data_dir.join(KUBECONFIG), CancellationToken::new());
+        let Api { settings, setup } = Api::start(options, &authority, address, &closing)?;
         let serve = |listener| tokio::spawn(listen::serve(listener, settings.clone(), closing.clone()));
         let mut running: Vec<JoinHandle<()>> = listeners.into_iter().map(serve).collect();
         running.extend(
@@ -276,6 +228,88 @@ impl Server {
             tracing::debug!(error = %error, "cannot remove the socket of the server");
         }
     }
+}
+
+/// The handlers and their background tasks, without listeners.
+struct Api {
+    settings: ConnectionSettings,
+    /// See [`Server::setup`].
+    setup: Option<(String, String)>,
+}
+
+impl Api {
+    fn start(
+        options: ServerOptions,
+        authority: &CertificateAuthority,
+        address: SocketAddr,
+        closing: &CancellationToken,
+    ) -> anyhow::Result<Self> {
+        let ServerOptions { store, data_dir, containers, engine, manifests, .. } = options;
+        let ServerOptions { machine, proxy, write_timeout, .. } = options;
+        let addresses = machine.as_ref().map(|machine| machine.addresses.clone()).unwrap_or_default();
+        let kubeconfig = data_dir.join(KUBECONFIG);
+        let credential = AdminCredential::load_or_create(
+            &data_dir.join("pki"),
+            &kubeconfig,
+            authority.certificate(),
+            address,
+        )?;
+        let tokens = Tokens::new(store.clone(), credential, closing.clone());
+        tokio::spawn(tokens.clone().watch_revocations());
+        let backends = machine.as_ref().map(|machine| machine.backends.clone());
+        crate::files::start(&store, backends.as_ref(), closing);
+        let port = proxy.as_ref().map(|proxy| proxy.port);
+        let app_sessions = AppSessions::open(&store, &tokens, &data_dir, port, addresses.clone())?;
+        let outsiders = revocations::start(&store, &app_sessions, machine.as_ref(), closing);
+        let oidc = Provider::new(&store, &tokens, &data_dir, options.app_settings, addresses.clone());
+        let api = ApiServer::new(store.clone(), Arc::new(tokens.clone()), VERSION, closing.clone())
+            .with_yaml(YamlFormat { parse: yaml_documents, write: hearth_charts::yaml::to_string })
+            // Objects that this field manager applied are deleted with their file, so no client may use its name.
+            .with_reserved_managers(&[MANAGER])
+            .with_views(kubernetes_views::views());
+        let of_proxy =
+            |it: &ProxyAccess| DashboardAddress::of_proxy(&store, addresses, it.port, it.https_port);
+        let dashboard = proxy.as_ref().map_or(DashboardAddress::Api(address), of_proxy);
+        let mut sign_in = SignInState::new(&store, backends.clone(), dashboard.clone(), &data_dir)?;
+        sign_in.has_agent = machine.as_ref().is_some_and(|machine| machine.mirror.is_some());
+        let setup = crate::auth::sign_in::setup::ensure_code(&sign_in).map(|code| (dashboard.url(), code));
+        let phones = machines::phones::Phones::new(&store, machine.as_ref());
+        let state = ServerState {
+            containers,
+            engine,
+            manifests,
+            git_sources: options.git_sources,
+            machine,
+            links: options.links.clone(),
+            catalog: Catalog::new(&data_dir),
+            issues: options.issues,
+            usage: options.usage,
+            notifier: options.notifier,
+            backup: Arc::default(),
+            meter: UsageMeter::default(),
+            node: kubernetes_views::nodes::NodeHealth::default(),
+            started: ClockReading::now(&**store.clock()),
+            closing: closing.clone(),
+        };
+        let limits = Limits::new(store.clock().clone());
+        let authenticator = Authenticator { limits: limits.clone(), tokens, app_sessions, oidc };
+        let authorizer = ServerAuthorizer::new(store.clone(), state);
+        let parts = (sign_in, options.links, backends);
+        let router = routes::router(api, authorizer, store, authenticator, parts, &data_dir);
+        let settings = ConnectionSettings { router: phones.attach(router), limits, outsiders, write_timeout };
+        Ok(Self { settings, setup })
+    }
+}
+
+/// Starts the API for a simulation, which calls the router directly. Requests without a token are root's, as on the
+/// UNIX socket.
+pub(crate) fn start_in_process(
+    options: ServerOptions,
+    authority: &CertificateAuthority,
+) -> anyhow::Result<axum::Router> {
+    let address = options.listen;
+    let api = Api::start(options, authority, address, &CancellationToken::new())?;
+    Ok(api.settings.router.layer(axum::Extension(Peer::Socket(0))))
 }
 
 /// The network listeners work without it.

@@ -44,6 +44,7 @@ mod traffic;
 pub mod addresses;
 pub mod admission;
 pub mod app_settings;
+mod blocking;
 pub mod capacity;
 pub mod certificates;
 pub mod config;

@@ -49,8 +49,8 @@ const MAX_SEPARATE: usize = 3;
 /// Between two tests in one namespace, so that the button is no way to flood somebody.
 pub(crate) const TEST_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Receives each message as JSON in a simulation, instead of the channel's server.
-pub type Outbox = Arc<dyn Fn(serde_json::Value) + Send + Sync>;
+/// Receives each message as JSON in a simulation, instead of the channel's server, or returns why it can't.
+pub type Outbox = Arc<dyn Fn(serde_json::Value) -> Result<(), String> + Send + Sync>;
 
 /// Clones share their state.
 #[derive(Clone)]
@@ -247,8 +247,7 @@ impl Notifier {
 
     async fn send(&self, channel: &NotificationChannel, message: &Message) -> Result<(), String> {
         if let Some(outbox) = &self.outbox {
-            outbox(serde_json::json!(message));
-            return Ok(());
+            return outbox(serde_json::json!(message));
         }
         let (reach, page) = match self.audience_of(channel) {
             Some(Audience::Admin) => (Reach::Anywhere, "health"),

@@ -202,20 +202,8 @@ impl RunningServer {
         let addresses = machine.addresses.clone();
         let observers = observers::Observers::new(&store, machine.clone(), config);
         let options = ServerOptions {
-            listen: config.listen,
-            lan_listen: config.lan_listen,
-            containers: controllers.containers(),
-            engine: Some(controllers.engine()),
-            manifests: controllers.manifests(),
-            git_sources: controllers.git_sources(),
-            machine: Some(machine),
             links: Some(links.clone()),
-            issues: observers.issues.clone(),
-            usage: observers.usage.clone(),
-            notifier: Some(observers.notifier.clone()),
-            proxy: wiring::proxy_access(config),
-            app_settings: crate::app_settings::load(config),
-            ..ServerOptions::new(store.clone(), config.data_dir.clone())
+            ..server_options(&store, &controllers, machine, &observers, config)
         };
         match Box::pin(Server::start(options)).await {
             Ok(server) => {
@@ -253,6 +241,30 @@ impl RunningServer {
         self.copies.stop().await;
         self.store.close().await;
     }
+}
+
+fn server_options(
+    store: &Store,
+    controllers: &wiring::Controllers,
+    machine: machine::MachineAccess,
+    observers: &observers::Observers,
+    config: &Config,
+) -> ServerOptions {
+        ServerOptions {
+            listen: config.listen,
+            lan_listen: config.lan_listen,
+            containers: controllers.containers(),
+            engine: Some(controllers.engine()),
+            manifests: controllers.manifests(),
+            git_sources: controllers.git_sources(),
+            machine: Some(machine),
+            issues: observers.issues.clone(),
+            usage: observers.usage.clone(),
+            notifier: Some(observers.notifier.clone()),
+            proxy: wiring::proxy_access(config),
+            app_settings: crate::app_settings::load(config),
+            ..ServerOptions::new(store.clone(), config.data_dir.clone())
+        }
 }
 
 /// Only the agent can tell a new store from a lost one, so the very first start fails if it stays away.

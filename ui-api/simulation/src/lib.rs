@@ -8,6 +8,7 @@
 //!
 //! - [`scheduler`], [`backends`]: hold every operation back until it is released.
 //! - `agent`: the agent as a second process, for the split mode.
+//! - `api`: the server's API without a socket.
 //! - `machines`: further machines, each with its agent and a link that can be cut.
 //! - `power`: switches the machine off and on, and moves its wall clock.
 //! - `idle`: skips the time in which nothing happens.
@@ -48,6 +49,7 @@ pub mod trace;
 pub mod scheduler;
 pub mod backends;
 mod agent;
+mod api;
 mod catalog;
 mod idle;
 mod machines;
@@ -106,6 +108,8 @@ pub struct Simulation {
     pub has_unscheduled_reads: bool,
     /// If it is set, the server also checks its health, updates the machine and sends notifications, which arrive here.
     pub outbox: Option<Outbox>,
+    /// Whether a server with an [`Self::outbox`] also has its API, for [`Self::client`].
+    pub serves_api: bool,
     /// How late events of these kinds arrive.
     pub event_delays: BTreeMap<EventKind, Duration>,
     pub checker: Option<Checker>,
@@ -135,6 +139,7 @@ struct Process {
     runtime: Runtime,
     store: Store,
     controllers: wiring::Controllers,
+    client: Option<kube::Client>,
 }
 
 impl Simulation {
@@ -174,6 +179,7 @@ impl Simulation {
             unscheduled_calls: &[],
             has_unscheduled_reads: false,
             outbox: None,
+            serves_api: false,
             event_delays: BTreeMap::new(),
             checker: None,
             recorder: None,
@@ -241,7 +247,7 @@ impl Simulation {
             }
             false => (backends, None),
         };
-        let (config, server_store) = (self.config.clone(), store.clone());
+        let (config, server_store, serves_api) = (self.config.clone(), store.clone(), self.serves_api);
         let (connector, outbox) = (self.connector(store.clone()), self.outbox.clone());
         let starting = runtime.spawn(async move {
             create_namespaces(&server_store).await?;
@@ -249,10 +255,11 @@ impl Simulation {
             let controllers =
                 wiring::start_controllers(&server_store, (backends, agent), connector, catalog, &config)
                     .await?;
-            if let Some(outbox) = outbox {
-                start_observers(&server_store, &controllers, &config, outbox).await?;
-            }
-            anyhow::Ok(controllers)
+            let router = match outbox {
+                Some(outbox) => start_observers(&server_store, &controllers, &config, outbox, serves_api).await?,
+                None => None,
+            };
+            anyhow::Ok((controllers, router.map(api::connect)))
         });
         while !starting.is_finished() {
             self.run_until_idle(Some(&runtime));
@@ -261,8 +268,8 @@ impl Simulation {
             }
         }
         let started = runtime.block_on(starting).map_err(SimulationError::setup)?;
-        let controllers = started.map_err(|error| SimulationError::setup(format!("{error:#}")))?;
-        self.process = Some(Process { runtime, store, controllers });
+        let (controllers, client) = started.map_err(|error| SimulationError::setup(format!("{error:#}")))?;
+        self.process = Some(Process { runtime, store, controllers, client });
         Ok(())
     }
 

@@ -56,6 +56,13 @@ impl SharedFolders {
     }
 }
 
+impl Machine {
+    /// The disk that holds the data of the app with this UID.
+    pub fn place_of(&self, instance: &str) -> Option<Place> {
+        self.read_state(|state| state.disk.instances.get(instance).map(|it| it.placement.place.clone()))
+    }
+}
+
 fn is_in(path: &str, directory: &str) -> bool {
     std::path::Path::new(path).starts_with(directory)
 }

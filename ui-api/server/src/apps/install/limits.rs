@@ -28,6 +28,9 @@ static PARSER_THREAD: LazyLock<Runtime> = LazyLock::new(|| {
 pub(crate) async fn run_parser<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, String> {
+    if crate::blocking::is_inline() {
+        return Ok(work());
+    }
     let permit = PARSERS.acquire().await.map_err(|error| error.to_string())?;
     // The permit is kept until the work ends, also if the client no longer waits.
     let finished = PARSER_THREAD.spawn_blocking(move || (work(), permit).0);

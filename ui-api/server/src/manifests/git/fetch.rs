@@ -127,7 +127,7 @@ impl Fetcher {
         }));
         let is_decrypted = self.decrypt(&mut files, &subdirectory).await?;
         let declaring_files = source.declaring_files(&self.store);
-        let load = tokio::task::spawn_blocking(move || {
+        let load = crate::blocking::run(move || {
             let options =
                 loader::Options { subdirectory: &subdirectory, declaring_files, ..Default::default() };
             loader::load(loader::Source::Tree(&files), &options)
