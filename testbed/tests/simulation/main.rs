@@ -13,6 +13,7 @@
 //! - `machines`: several machines, which are cut off and crash. `moving_apps`: an app moves between them and loses no write.
 //! - `pull_requests`: `hearth test --base` predicts what the server does with a commit.
 //! - `whole_home`: all of these operations on one app at once.
+//! - `statuses`: users act through the API, and everything that Hearth reports is compared with the machine.
 //! - `years`: five years without a user, in which every scheduled job succeeds or is reported.
 //! - `initial_states`, `restored_store`: the server starts with any combination of store and machine.
 //! - `mounted_files`, `replaced_resources`, `jobs`, `users`, `host_calls`: single guarantees. `budgets`, `overload`: the
@@ -95,6 +96,7 @@ mod shares;
 mod shrink;
 mod simulation;
 mod split_mode;
+mod statuses;
 mod update_history;
 mod updates;
 #[cfg(test)]

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant, SystemTime};
 use hearth_simulation::random::Random;
 
 /// About how many tests call [`for_each_seed`], to share the time between them.
-const TESTS: u32 = 23;
+const TESTS: u32 = 24;
 
 /// Whether random and slow tests run.
 pub(crate) fn is_long() -> bool {

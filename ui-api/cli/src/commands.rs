@@ -317,14 +317,24 @@ pub(crate) fn parse_args(args: impl IntoIterator<Item = OsString>) -> Result<Cli
     Ok(Cli { is_json: json_flag::is_set(&matches), is_dry_run: json_flag::is_dry_run(&matches), ..cli })
 }
 
-pub(crate) async fn dispatch(cli: Cli, now: Option<Timestamp>, in_process: Option<&kube::Client>, out: &Output) -> Outcome {
+pub(crate) async fn dispatch(
+    cli: Cli,
+    now: Option<Timestamp>,
+    in_process: Option<&kube::Client>,
+    out: &Output,
+) -> Outcome {
     let (out, is_dry_run) = (if cli.is_json { out.with_document() } else { out.clone() }, cli.is_dry_run);
     let outcome = Box::pin(run_command(cli, now, in_process, &out)).await;
     out.print_document(outcome.is_err(), is_dry_run);
     outcome
 }
 
-async fn run_command(cli: Cli, now: Option<Timestamp>, in_process: Option<&kube::Client>, out: &Output) -> Outcome {
+async fn run_command(
+    cli: Cli,
+    now: Option<Timestamp>,
+    in_process: Option<&kube::Client>,
+    out: &Output,
+) -> Outcome {
     let GlobalOptions { kubeconfig, context, namespace, from, server, timeout, .. } = &cli.globals;
     let connection = ConnectionOptions {
         kubeconfig: kubeconfig.as_deref(),

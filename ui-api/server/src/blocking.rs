@@ -19,6 +19,8 @@ pub(crate) fn is_inline() -> bool {
 }
 
 /// Runs work that would block the threads that serve requests.
-pub(crate) async fn run<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, JoinError> {
+pub(crate) async fn run<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Result<T, JoinError> {
     if is_inline() { Ok(work()) } else { tokio::task::spawn_blocking(work).await }
 }

@@ -250,21 +250,21 @@ fn server_options(
     observers: &observers::Observers,
     config: &Config,
 ) -> ServerOptions {
-        ServerOptions {
-            listen: config.listen,
-            lan_listen: config.lan_listen,
-            containers: controllers.containers(),
-            engine: Some(controllers.engine()),
-            manifests: controllers.manifests(),
-            git_sources: controllers.git_sources(),
-            machine: Some(machine),
-            issues: observers.issues.clone(),
-            usage: observers.usage.clone(),
-            notifier: Some(observers.notifier.clone()),
-            proxy: wiring::proxy_access(config),
-            app_settings: crate::app_settings::load(config),
-            ..ServerOptions::new(store.clone(), config.data_dir.clone())
-        }
+    ServerOptions {
+        listen: config.listen,
+        lan_listen: config.lan_listen,
+        containers: controllers.containers(),
+        engine: Some(controllers.engine()),
+        manifests: controllers.manifests(),
+        git_sources: controllers.git_sources(),
+        machine: Some(machine),
+        issues: observers.issues.clone(),
+        usage: observers.usage.clone(),
+        notifier: Some(observers.notifier.clone()),
+        proxy: wiring::proxy_access(config),
+        app_settings: crate::app_settings::load(config),
+        ..ServerOptions::new(store.clone(), config.data_dir.clone())
+    }
 }
 
 /// Only the agent can tell a new store from a lost one, so the very first start fails if it stays away.

@@ -256,7 +256,9 @@ impl Simulation {
                 wiring::start_controllers(&server_store, (backends, agent), connector, catalog, &config)
                     .await?;
             let router = match outbox {
-                Some(outbox) => start_observers(&server_store, &controllers, &config, outbox, serves_api).await?,
+                Some(outbox) => {
+                    start_observers(&server_store, &controllers, &config, outbox, serves_api).await?
+                }
                 None => None,
             };
             anyhow::Ok((controllers, router.map(api::connect)))

@@ -20,7 +20,8 @@ pub(super) struct Inbox {
 impl Inbox {
     pub(super) fn new() -> (Self, Outbox) {
         let (sender, messages) = mpsc::channel();
-        let outbox: Outbox = Arc::new(move |message: Value| sender.send(message).map_err(|error| error.to_string()));
+        let outbox: Outbox =
+            Arc::new(move |message: Value| sender.send(message).map_err(|error| error.to_string()));
         (Self { messages, open: BTreeMap::new(), of_episode: Vec::new(), count: 0 }, outbox)
     }
 
