@@ -78,7 +78,9 @@ test('a relative uploads and downloads through links', async ({ browser, ownHome
   await row.getByRole('button', { name: t.links.revokeAction('Trip') }).click();
   await button(page, t.links.revoke).click();
   await expect(row).toBeHidden();
-  await phone.reload();
+  await phone.getByRole('link', { name: 'Alles herunterladen' }).click();
+  await expect(heading(phone)).toHaveText('Dieser Link wurde widerrufen');
+  await phone.goto(forDownloads);
   await expect(heading(phone)).toHaveText('Dieser Link wurde widerrufen');
 
   // Several files are sent as copies in a new folder, and never in one that exists.

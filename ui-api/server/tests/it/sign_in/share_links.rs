@@ -250,6 +250,22 @@ async fn revoking_ends_a_running_download() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn browser_gets_a_page_for_a_refused_download() {
+    let (home, anna) = start().await;
+    let link = ok(create(&anna, "anna", json!({ "path": "trip" })).await);
+    let visitor = Visitor::open(&home, &link, None).await;
+    let headers = [("cookie", visitor.cookie.as_str()), ("accept", "text/html,*/*;q=0.8")];
+    let path = format!("{}/content?path=missing", visitor.path);
+    let page = visitor.client.send(Method::GET, &path, &headers, "").await;
+    assert!(page.text.contains(r#"<main data-refusal="NotFound">"#), "{}", page.text);
+    ok(delete(&anna, &format!("/hearth/v1/links/anna/{}", link["name"].as_str().unwrap())).await);
+    let page = visitor.client.send(Method::GET, &path, &headers, "").await;
+    assert_eq!(page.code, 410);
+    assert!(page.text.contains(r#"<main data-refusal="LinkRevoked">"#), "{}", page.text);
+    assert_eq!(visitor.get("archive").await.body["reason"], "LinkRevoked", "a script still gets JSON");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn nobody_links_or_redirects_for_somebody_else() {
     let (home, anna) = start().await;
     let ben = join(&home, "ben", "Admin").await;

@@ -27,7 +27,7 @@ use hyper::body::Body as _;
 use serde_json::json;
 use subtle::ConstantTimeEq;
 
-use super::{SECRET_BYTES, ShareLinks, VISITS};
+use super::{SECRET_BYTES, ShareLinks, VISITS, page};
 use crate::auth::active_user::{USER_UID, display_name};
 use crate::auth::limits::{Peer, has_internet_limits, rate_limited};
 use crate::auth::sign_in::{Uncached, uncached};
@@ -309,9 +309,17 @@ fn identify(links: &ShareLinks, request: &Request) -> Result<Visit, ApiError> {
 /// Middleware before every path below a visit.
 pub(super) async fn admit(
     State(links): State<ShareLinks>,
-    mut request: Request,
+    request: Request,
     next: Next,
 ) -> Result<Response, ApiError> {
+    let is_navigation = page::is_navigation(request.headers());
+    match serve(links, request, next).await {
+        Err(refusal) if is_navigation => Ok(page::explain(&refusal)),
+        outcome => outcome,
+    }
+}
+
+async fn serve(links: ShareLinks, mut request: Request, next: Next) -> Result<Response, ApiError> {
     let is_declared = match *request.method() {
         Method::PUT => request.uri().path().ends_with("/upload"),
         Method::GET | Method::HEAD => true,

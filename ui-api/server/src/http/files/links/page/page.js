@@ -36,4 +36,7 @@ function askForPassword(problem) {
 document.documentElement.lang = language;
 // Another link in the same tab differs only after `#`, which loads nothing by itself.
 addEventListener('hashchange', () => location.reload());
-void open();
+// The server sends this page with a reason in place of a download that it refuses.
+const { refusal } = document.querySelector('main').dataset;
+if (refusal) showRefusal(refusal);
+else void open();

@@ -27,6 +27,7 @@ const en = {
   asks: (name, size) =>
     `${name} invited you to upload files (${size} limit in total). Other visitors can’t see your uploads.`,
   choose: 'Choose files',
+  noFolders: 'Folders can’t be uploaded. Open the folder and choose its files, or compress it into a ZIP file.',
   /** @type {(count: number, total: number) => string} */
   sentCount: (count, total) => `${count} of ${total} uploaded.`,
   keepOpen: 'Keep this page open.',
@@ -78,6 +79,7 @@ const de = {
   asks: (name, size) =>
     `${name} lädt dich ein, Dateien hochzuladen (insgesamt bis zu ${size}). Andere Besucher sehen deine Uploads nicht.`,
   choose: 'Dateien auswählen',
+  noFolders: 'Ordner lassen sich nicht hochladen. Öffne den Ordner und wähle seine Dateien aus, oder packe ihn in eine ZIP-Datei.',
   sentCount: (count, total) => `${count} von ${total} hochgeladen.`,
   keepOpen: 'Lass diese Seite geöffnet.',
   arrived: 'Hochgeladen',
@@ -128,6 +130,7 @@ const es = {
   asks: (name, size) =>
     `${name} te invita a subir archivos (hasta ${size} en total). Los demás visitantes no pueden ver lo que subas.`,
   choose: 'Elegir archivos',
+  noFolders: 'No se pueden subir carpetas. Abre la carpeta y elige sus archivos, o comprímela en un archivo ZIP.',
   sentCount: (count, total) => `Subidos: ${count} de ${total}.`,
   keepOpen: 'Mantén esta página abierta.',
   arrived: 'Subido',
@@ -178,6 +181,7 @@ const fr = {
   asks: (name, size) =>
     `${name} vous invite à déposer des fichiers (${size} au total). Les autres visiteurs ne voient pas vos fichiers.`,
   choose: 'Choisir des fichiers',
+  noFolders: 'Les dossiers ne peuvent pas être envoyés. Ouvrez le dossier et choisissez ses fichiers, ou compressez-le en ZIP.',
   sentCount: (count, total) => `Envoyés : ${count} sur ${total}.`,
   keepOpen: 'Gardez cette page ouverte.',
   arrived: 'Envoyé',

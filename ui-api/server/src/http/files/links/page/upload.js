@@ -36,7 +36,7 @@ export function showUpload(visit) {
     });
   }
 
-  function add(/** @type {FileList} */ files) {
+  function add(/** @type {FileList | File[]} */ files) {
     chosen += files.length;
     for (const file of [...files]) enqueue(file, list.appendChild(element('li')));
   }
@@ -49,7 +49,14 @@ export function showUpload(visit) {
   addEventListener('dragover', (event) => event.preventDefault());
   addEventListener('drop', (event) => {
     event.preventDefault();
-    add(event.dataTransfer.files);
+    const items = [...event.dataTransfer.items].filter(({ kind }) => kind === 'file');
+    for (const item of items) {
+      const entry = item.webkitGetAsEntry();
+      if (entry?.isDirectory) {
+        const problem = element('span', { className: 'problem', role: 'alert' }, t.noFolders);
+        list.append(element('li', {}, element('span', {}, entry.name), problem));
+      } else add([item.getAsFile()]);
+    }
   });
   addEventListener('beforeunload', (event) => waiting > 0 && event.preventDefault());
   const choose = button(t.choose, () => input.click(), 'main');
