@@ -46,6 +46,12 @@ test('a member finds only what they may use', () => {
   expect(['raid', 'domain', 'reboot', 'password', 'vpn'].flatMap(find)).toEqual(['password', 'remote', 'phone']);
 });
 
+test('every task on the Settings and Account pages leads to its section', () => {
+  const tasks = listDestinations().filter(({ path }) => ['/settings', '/account'].includes(path));
+  expect(tasks.map(({ id }) => id)).toEqual(expect.arrayContaining(['mail', 'power']));
+  expect(tasks.filter(({ section }) => !section)).toEqual([]);
+});
+
 // A translation stays loaded, so English comes first.
 test.each([
   ['en', {}],

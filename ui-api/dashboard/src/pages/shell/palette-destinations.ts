@@ -45,6 +45,22 @@ const PATHS: Record<Id, string> = {
   advanced: paths.advanced,
 };
 
+/** The heading or field of a task on a page that has several. */
+const listSections = (): Partial<Record<Id, string>> => ({
+  password: t.signIn.password,
+  secondFactor: t.account.passkeys,
+  signOut: t.account.sessions,
+  colours: t.account.colours,
+  language: t.languages.title,
+  certificate: t.pages.addresses.certificate.title,
+  domain: t.domain.title,
+  power: t.settings.power.title,
+  name: t.settings.machine.title,
+  network: t.settings.network.title,
+  televisions: t.settings.televisions.title,
+  mail: t.settings.mail.title,
+});
+
 /** Members may visit the page, but it does not offer them this. */
 const FOR_ADMINS: Id[] = ['domain', 'reach'];
 /** A rented server does not have these. */
@@ -55,12 +71,20 @@ export interface Destination {
   path: string;
   label: string;
   keywords: string;
+  section?: string;
 }
 
 /** Those that the signed-in user may use. */
 export function listDestinations(): Destination[] {
+  const sections = listSections();
   return (Object.keys(PATHS) as Id[])
     .filter((id) => canVisit(PATHS[id]))
     .filter((id) => !(isMember() && FOR_ADMINS.includes(id)) && !(isHosted() && AT_HOME.includes(id)))
-    .map((id) => ({ id, path: PATHS[id], label: t.search.labels[id], keywords: t.search.words[id] }));
+    .map((id) => ({
+      id,
+      path: PATHS[id],
+      label: t.search.labels[id],
+      keywords: t.search.words[id],
+      section: sections[id],
+    }));
 }

@@ -89,6 +89,13 @@ test('every feature is among the first three results for its standard names', ()
   expect(missed.map(({ term }) => `${term}: ${search(term).slice(0, 3)}`)).toEqual([]);
 });
 
+test.each([
+  ['OIDC', 'users/sso'],
+  ['OpenID Connect', 'users/sso'],
+  ['API key', 'automation/cli'],
+  ['API key', '/advanced/access'],
+])('"%s" finds %s', (words, path) => expect(search(words)).toContain(path));
+
 test('every page of the manual is found by its title', () => {
   const pages = sections.filter(({ url }) => !url.includes('#'));
   expect(pages.filter(({ url, label }) => !search(label).some((path) => url === `/manual/${path}.html`))).toEqual([]);

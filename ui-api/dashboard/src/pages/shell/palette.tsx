@@ -95,13 +95,13 @@ export default function Palette({ apps }: { apps: App[] }) {
     onClick: () => navigate({ to: path }),
   }));
   const tabs = PLACES.flatMap((place) => place.tabs);
-  const tasks = listDestinations().map(({ id, path, label, keywords }) => ({
+  const tasks = listDestinations().map(({ id, path, label, keywords, section }) => ({
     id,
     label,
     // A task is also found by the name of its page.
     keywords: [keywords, tabs.find((tab) => tab.path === path)?.title ?? ''],
     leftSection: <ArrowRight className="i" />,
-    onClick: () => navigate({ href: path }),
+    onClick: () => navigate({ href: path }).then(() => section && revealLabel(section)),
   }));
   const settings = listSettings().map(({ path, label, keywords }) => ({
     id: `${path} ${label}`,
