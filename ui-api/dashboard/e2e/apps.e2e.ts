@@ -11,9 +11,7 @@ test('Home says what needs a person, and one click explains it', async ({ page }
   await page
     .getByRole('link', { name: t.issues.titled('Paperless', defined(t.reasons.CrashLoopBackOff?.state)) })
     .click();
-  await expect(page.getByRole('list', { name: t.details.status.chain('Paperless') })).toContainText(
-    defined(t.app.parts['db database postgres postgresql mysql mariadb mongo mongodb']),
-  );
+  await expect(page.getByRole('list', { name: t.details.status.chain('Paperless') })).toContainText('db');
   await expect(page.locator('pre')).toContainText('incompatible with server');
 });
 

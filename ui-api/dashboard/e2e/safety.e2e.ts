@@ -118,7 +118,7 @@ test('changed files are looked at, and accepted on every target', LONG, async ({
   await expect(issue).toContainText('200 of 200 files');
   await issue.getByRole('link', { name: t.backups.open }).click();
   await page.setViewportSize(PHONE);
-  const answer = (name: string) => page.getByRole('region', { name: 'Usb' }).getByRole('button', { name }).click();
+  const answer = (name: string) => page.getByRole('region', { name: 'usb' }).getByRole('button', { name }).click();
   await answer(t.safety.findings.look);
   await expect(
     page.getByRole('dialog', { name: t.backups.files.title(t.backups.items.folder(t.shares.names.photos)) }),
@@ -156,10 +156,10 @@ test('damage is named and repaired, and vanished backups are accepted', LONG, as
     server.editMachine(({ backups }) => Object.assign(Object.values(backups.repositories)[0] as object, change));
   await editRepository({ is_damaged: true });
   await expect(server.cli('backup', 'restore', 'app/notes', '--test')).rejects.toThrow('damaged');
-  await row(page, defined(t.reasons.BackupDamaged?.title?.('Usb')))
+  await row(page, defined(t.reasons.BackupDamaged?.title?.('usb')))
     .getByRole('link', { name: t.backups.open })
     .click();
-  const damage = row(page, defined(t.reasons.BackupDamaged?.title?.('Usb')));
+  const damage = row(page, defined(t.reasons.BackupDamaged?.title?.('usb')));
   await expect(damage).toContainText('app/notes/note');
   await expect(ticks(page)).toHaveCount(0);
   await expectAccessible(page);
@@ -172,11 +172,11 @@ test('damage is named and repaired, and vanished backups are accepted', LONG, as
 
   await editRepository({ items: [] });
   await press(page, t.backups.target.backUpNow);
-  await expect(row(page, defined(t.reasons.BackupsVanished?.title?.('Usb')))).toContainText(
+  await expect(row(page, defined(t.reasons.BackupsVanished?.title?.('usb')))).toContainText(
     t.safety.findings.vanishedHint,
   );
   await press(page, t.safety.findings.accept);
-  await expect(row(page, defined(t.reasons.BackupsVanished?.title?.('Usb')))).toHaveCount(0);
+  await expect(row(page, defined(t.reasons.BackupsVanished?.title?.('usb')))).toHaveCount(0);
 });
 
 test('a support bundle has the answer of its time', LONG, async ({ ownHome }) => {

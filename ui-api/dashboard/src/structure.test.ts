@@ -39,3 +39,8 @@ test('imports follow the order of the folders', () => {
   }
   expect(violations).toEqual([]);
 });
+
+test('every change is sent through the guard against repetitions', () => {
+  const direct = files.filter((file) => readFileSync(join(source, file), 'utf8').includes('useMutation('));
+  expect(direct).toEqual(['components/use-request.ts']);
+});

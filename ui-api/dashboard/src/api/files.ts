@@ -64,6 +64,13 @@ export function useNameChoices(): (share: string) => ('KeepBoth' | 'Replace')[] 
   return (share) => (shares?.find(({ name }) => name === share)?.hasTrash ? ['KeepBoth', 'Replace'] : ['KeepBoth']);
 }
 
+/** Whether there is a folder at this path. The server never replaces a folder, nor a file with a folder. */
+export const isFolderAt = (share: string, path: string) =>
+  call('GET /hearth/v1/files/{share}/entries', { path: { share }, query: { path, limit: 1 } }).then(
+    () => true,
+    () => false,
+  );
+
 export function useFolderEntries({ share, path, trash }: FilePlace, sorting: Sorting) {
   return useInfiniteQuery({
     ...patient,

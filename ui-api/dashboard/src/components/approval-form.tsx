@@ -1,5 +1,5 @@
 /** Shows what an approval grants, and sends it with an admin's password. */
-import { useMutation } from '@tanstack/react-query';
+
 import { type ComponentProps, useEffect, useRef } from 'react';
 import {
   FURTHER_APPROVALS,
@@ -19,6 +19,7 @@ import { Failure, Loading } from '../ui/states';
 import { ApprovalResetNote } from './approval-reset-note';
 import { grantsOf, useGrantLines } from './grant-lines';
 import { useConnectionReason } from './use-action';
+import { useRequest } from './use-request';
 import './approve-button.css';
 
 const texts = t.issues.approval;
@@ -46,7 +47,7 @@ function FormOfGrants({ request, grants, refusal, onSend, onApproved }: Approval
   const isErasure = grantsOf(request).some(({ privilege }) => privilege.Erase);
   const left = useApprovalsLeft();
   // The password is no variable of the mutation, since the query cache keeps those.
-  const { mutate, data, error, isIdle, isPending } = useMutation({
+  const { mutate, data, error, isIdle, isPending } = useRequest({
     mutationFn: async () => {
       const typed = field.current?.value;
       const password = typed ?? takePassword();

@@ -7,6 +7,7 @@ import { refKey } from '../api/resources';
 import { folderName } from '../lib/folder-name';
 import { exact, memory } from '../lib/format';
 import { displayName } from '../lib/known-apps';
+import { objectName } from '../lib/object-name';
 import { plainMessage } from '../lib/plain-message';
 import { findParam } from '../texts/server';
 import { t } from '../texts/texts';
@@ -28,11 +29,12 @@ const EXPLAINED_BY_MESSAGE = [
 
 export function subjectName({ object, chain }: Subject): string {
   if (object.kind === 'SwarmMember' || (object.kind === 'Machine' && object.name !== MAIN)) return object.name;
-  if (object.kind === 'Folder' || object.kind === 'Share') return chain[0]?.label ?? folderName(object.name);
   // Its name is that of its app, and a hash.
   if (object.kind === 'Move') return displayName(object.name.replace(/-\w+$/, ''));
   return (
-    t.backups.subjects[object.kind] ?? t.settings.subjects[object.kind] ?? chain[0]?.label ?? displayName(object.name)
+    t.backups.subjects[object.kind] ??
+    t.settings.subjects[object.kind] ??
+    objectName(object.kind, object.name, chain[0]?.label)
   );
 }
 

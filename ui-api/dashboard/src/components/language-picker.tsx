@@ -1,9 +1,10 @@
 /** The languages side by side. They are buttons, because arrow keys in a list would load the page at every step. */
-import { useMutation } from '@tanstack/react-query';
+
 import { chooseLanguage } from '../api/language';
 import { isLanguage, LANGUAGES, type Language, rememberedChoice, wantedLanguage } from '../texts/language';
 import { t } from '../texts/texts';
 import { Failure } from '../ui/states';
+import { useRequest } from './use-request';
 import './language-picker.css';
 
 interface LanguagePickerProps {
@@ -14,7 +15,7 @@ interface LanguagePickerProps {
 }
 
 export function LanguagePicker({ hasAccount = false, hasAutomatic = false }: LanguagePickerProps) {
-  const { mutate, error } = useMutation({ mutationFn: (code?: Language) => chooseLanguage(code, hasAccount) });
+  const { mutate, error } = useRequest({ mutationFn: (code?: Language) => chooseLanguage(code, hasAccount) });
   const current = hasAutomatic ? rememberedChoice() : wantedLanguage();
   const codes = [...(hasAutomatic ? [undefined] : []), ...Object.keys(LANGUAGES).filter(isLanguage)];
   return (

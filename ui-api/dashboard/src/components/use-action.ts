@@ -1,8 +1,9 @@
 /** Runs a request that a user asked for, and keeps its outcome for the button that started it. */
-import { useMutation } from '@tanstack/react-query';
+
 import { openedBundle } from '../api/bundle';
 import { useConnection } from '../api/live';
 import { t } from '../texts/texts';
+import { useRequest } from './use-request';
 
 export interface Action<T> {
   run: (value: T) => void;
@@ -25,6 +26,6 @@ export function useAction<T = void>(action: (value: T) => Promise<unknown>, onDo
   const unavailable = useConnectionReason();
   // The library passes a second argument, which an optional parameter of the action would receive.
   const mutationFn = (value: T) => action(value);
-  const { mutate, isPending, isSuccess, error, reset } = useMutation({ mutationFn, onSuccess: onDone });
+  const { mutate, isPending, isSuccess, error, reset } = useRequest({ mutationFn, onSuccess: onDone });
   return { run: mutate, unavailable, isAsked: isPending || isSuccess, error, reset };
 }

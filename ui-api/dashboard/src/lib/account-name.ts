@@ -6,3 +6,7 @@ export function accountName(name: string): string {
     .slice(0, 32)
     .replace(/^-|-$/g, '');
 }
+
+/** Whether `accountName` keeps every letter of the name. It drops those of other scripts, as in `Фото 2`. */
+export const keepsLetters = (name: string) =>
+  accountName(name) !== '' && (name.match(/\p{L}/gu) ?? []).every((letter) => accountName(letter) !== '');

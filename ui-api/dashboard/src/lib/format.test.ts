@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bytes, duration, memory, moment } from './format';
+import { bytes, cores, duration, memory, moment } from './format';
 
 test.each([
   [0, '0\u00a0bytes'],
@@ -25,4 +25,8 @@ test.each([
 
 test('durations use the largest unit', () => {
   expect([duration(20_000), duration(180_000), duration(7_200_000)]).toEqual(['20 seconds', '3 minutes', '2 hours']);
+});
+
+test('a CPU limit is shown in cores', () => {
+  expect(['1500m', '1000m', '0.5', '2', ''].map(cores)).toEqual(['1.5 cores', '1 core', '0.5 cores', '2 cores', '']);
 });

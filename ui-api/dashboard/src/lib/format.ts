@@ -152,6 +152,12 @@ export function fieldValue(value: string): string {
   return /^\d+[KMGT]i$/.test(value) ? memory(parseBytes(value)) : value;
 }
 
+/** A CPU limit: `1500m` is 1.5 cores. */
+export function cores(quantity: string): string {
+  const count = Number(quantity.replace(/m$/, 'e-3'));
+  return count > 0 ? t.usage.glance.cores(count) : quantity;
+}
+
 /** Reads a quantity as Kubernetes writes it: `512Mi`, `2G`. */
 export function parseBytes(quantity: string): number {
   const [, digits, unit = ''] = quantity.match(/^([\d.]+)([kKMGT]i?)?$/) ?? [];

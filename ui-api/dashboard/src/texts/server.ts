@@ -14,6 +14,8 @@ type Coded = string | { code: Code; params?: Record<string, Coded> } | { detail:
 /** The Unicode isolates around a detail, which is not translated. They are invisible; `Sentence` folds what they hold. */
 export const [DETAIL_START, DETAIL_END] = ['\u2068', '\u2069'];
 const SUFFIX = 'Coded';
+/** A text names its CLI flag in parentheses. The dashboard has a control for it instead. */
+const FLAG = / \(--[a-z][^()]*\)/g;
 
 let sentences: Partial<Sentences> | undefined;
 
@@ -25,7 +27,7 @@ export function setSentences(translated: Partial<Sentences> | undefined): void {
 // biome-ignore lint/suspicious/noExplicitAny: it stands in for `JSON.parse`.
 export function parseTranslated(json: string): any {
   const answer = JSON.parse(json);
-  if (sentences && json.includes(`${SUFFIX}"`)) translateFields(answer);
+  if ((sentences || json.includes(' (--')) && json.includes(`${SUFFIX}"`)) translateFields(answer);
   return answer;
 }
 
@@ -44,10 +46,10 @@ function translateFields(value: unknown): void {
 function translate(text: unknown, coded: unknown): unknown {
   if (typeof text !== 'string' || typeof coded !== 'object') return text;
   try {
-    const translated = render(coded as Coded);
+    const translated = (sentences ? render(coded as Coded) : text).replace(FLAG, '');
     return /^[A-Z]/.test(text) ? translated.charAt(0).toUpperCase() + translated.slice(1) : translated;
   } catch {
-    return text;
+    return text.replace(FLAG, '');
   }
 }
 

@@ -10,6 +10,8 @@ interface ButtonProps extends ComponentProps<'button'> {
 
 export function Button({ look, unavailable, onClick, className = '', ...rest }: ButtonProps) {
   const isOwnClass = look === 'link' || look === 'more';
+  // The second click of a double click can come after the response, or hit the button of the next step.
+  const actsOnce = look === 'main' || look === 'risk' || rest.type === 'submit';
   return (
     <button
       type="button"
@@ -17,7 +19,7 @@ export function Button({ look, unavailable, onClick, className = '', ...rest }: 
       className={`${isOwnClass ? look : `btn ${look ?? ''}`} ${className}`.trim()}
       aria-disabled={unavailable ? true : undefined}
       title={unavailable || rest.title}
-      onClick={unavailable ? (event) => event.preventDefault() : onClick}
+      onClick={(event) => (unavailable || (actsOnce && event.detail > 1) ? event.preventDefault() : onClick?.(event))}
     />
   );
 }

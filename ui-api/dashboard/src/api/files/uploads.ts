@@ -1,6 +1,6 @@
 /** The uploads of this tab. They live outside React, so that they continue on other pages. */
 import { useSyncExternalStore } from 'react';
-import { createDirectory, type IfExists } from '../files';
+import { createDirectory, type IfExists, isFolderAt } from '../files';
 import { discardPart, isBinFull, isNameTaken, sendFile } from './send-file';
 
 export interface Upload {
@@ -13,6 +13,8 @@ export interface Upload {
   permanently?: boolean;
   /** Whether the recycle bin would not keep the file that this one replaces. */
   isBinFull?: boolean;
+  /** Whether a folder has this name. A folder can't be replaced. */
+  meetsFolder?: boolean;
   state: 'queued' | 'sending' | 'nameTaken' | 'failed' | 'skipped' | 'done';
   sentBytes: number;
   isInterrupted?: boolean;
@@ -79,16 +81,19 @@ async function run(upload: Upload): Promise<void> {
     } else await createDirectory(share, path).catch((error) => isNameTaken(error) || Promise.reject(error));
     upload.state = 'done';
   } catch (error) {
+    upload.meetsFolder = isNameTaken(error) && (await isFolderAt(share, path));
     const choiceForAll = choicesForAll.get(share);
     if (controller.signal.aborted) applyChoice(upload, 'Skip');
     else if (isBinFull(error)) Object.assign(upload, { state: 'nameTaken', isBinFull: true });
     else if (!isNameTaken(error) || upload.ifExists !== 'Refuse') Object.assign(upload, { state: 'failed', error });
-    else if (choiceForAll) applyChoice(upload, choiceForAll);
+    else if (choiceForAll && canChoose(upload, choiceForAll)) applyChoice(upload, choiceForAll);
     else upload.state = 'nameTaken';
   }
   running.delete(upload);
   startNext();
 }
+
+export const canChoose = ({ meetsFolder }: Upload, choice: NameChoice) => !meetsFolder || !choice.startsWith('Replace');
 
 function applyChoice(upload: Upload, choice: NameChoice): void {
   const { file, sentBytes } = upload;
@@ -111,7 +116,7 @@ export function addUploads(share: string, items: Pick<Upload, 'path' | 'file'>[]
 export function chooseForName(upload: Upload, choice: NameChoice, isForAll: boolean): void {
   if (isForAll) choicesForAll.set(upload.share, choice);
   const affected = isForAll ? uploads.filter(({ share }) => share === upload.share) : [upload];
-  for (const each of affected) if (each.state === 'nameTaken') applyChoice(each, choice);
+  for (const each of affected) if (each.state === 'nameTaken' && canChoose(each, choice)) applyChoice(each, choice);
   startNext();
 }
 

@@ -1,12 +1,14 @@
 /** What a user is changing: a text, what saving it would do, and saving it without losing what others changed. */
+
 import { useDebouncedValue } from '@mantine/hooks';
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { useEffect, useMemo, useState } from 'react';
 import { openedBundle } from '../../api/bundle';
 import { request } from '../../api/client';
 import { type FieldProblem, RequestError } from '../../api/errors';
 import { type Preview, preview } from '../../api/history';
 import { objectPath, type Resource } from '../../api/resources';
+import { useRequest } from '../use-request';
 import { type Editable, editableOf, locate, parseText, type TextProblem, toText, withEdits } from './manifest';
 import { type Conflict, merge, takeTheirs } from './merge';
 
@@ -78,7 +80,7 @@ export function useDraft(object: Resource, plural: string): Draft {
       ? parsed.problems
       : causes.map((cause) => ({ ...locate(settled, cause), field: cause.field }));
 
-  const saving = useMutation({
+  const saving = useRequest({
     mutationFn: (theirs: Conflict[] | undefined) =>
       write(objectPath(plural, object.metadata), { base, mine: parseText(text).object as Resource, theirs }),
     onSuccess: (conflicts) => conflicts.length === 0 && setSaved(undefined),

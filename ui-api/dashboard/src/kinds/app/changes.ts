@@ -1,5 +1,7 @@
 /** Changes of an app in words. Pure. */
+
 import type { Change, Difference } from '../../api/history';
+import { list } from '../../components/issue-words';
 import { capitalise, fieldName } from '../../lib/field-name';
 import { memory, parseBytes } from '../../lib/format';
 import { imagesOf, parseImage } from '../../lib/images';
@@ -47,7 +49,7 @@ function actionOf(verb: Change['verb'], all: Difference[]): string {
   if (differences.length === 1 && first?.field === 'spec.access.setup.done') return t.access.setup.changed;
   if (differences.length === 1 && first?.field === 'spec.exposure') return t.exposure.changed;
   if (first && differences.every(({ field }) => field.startsWith('spec.access'))) return t.access.changed;
-  if (!first || differences.length > 1) return texts.changedFields(differences.length);
+  if (!first || differences.length > 1) return texts.changedFields(listFields(differences));
   const { field, desired } = first;
   if (field === 'spec.state') return desired === 'Stopped' ? texts.stopped : texts.started;
   if (field.includes('paused-until')) return desired ? texts.paused : texts.resumed;
@@ -57,7 +59,12 @@ function actionOf(verb: Change['verb'], all: Difference[]): string {
   if (field.includes('app-requests')) return t.home.requests.changed;
   if (field.includes('reconcile-requested')) return texts.checked;
   if (field === 'spec.resources.memoryLimit' && desired) return texts.memory(memory(parseBytes(desired)));
-  return texts.changedField(fieldName(field));
+  return texts.changedFields(listFields(differences));
+}
+
+/** `“Memory limit” and “CPU limit”`. */
+export function listFields(differences: Difference[]): string {
+  return list([...new Set(differences.map(({ field }) => t.files.quoted(fieldName(field))))]) || t.happened.setting;
 }
 
 /** If only the version of an image changed, it is an update. */

@@ -5,7 +5,6 @@ import type { LogLine } from '../../lib/log-lines';
 import { memoizeLast } from '../../lib/memoize-last';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
-import { serviceName } from './parts';
 import type { LogPage } from './use-logs';
 
 const { logs: texts } = t.details;
@@ -108,7 +107,7 @@ const Line = memo(({ line: { at, part, text }, previous = '', search, hasPart }:
       {isNewDay && <p>{dayFormat().format(date)}</p>}
       <div>
         <time dateTime={at}>{at && timeFormat().format(date)}</time>
-        {hasPart && <b title={part}>{serviceName(part)}</b>}
+        {hasPart && <b title={part}>{part}</b>}
         <span>{highlight(text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text, search)}</span>
       </div>
     </>

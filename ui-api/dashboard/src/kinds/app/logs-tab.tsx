@@ -1,17 +1,16 @@
 import { useDebouncedCallback } from '@mantine/hooks';
-import { useMutation } from '@tanstack/react-query';
 import { useLocation, useNavigate } from '@tanstack/react-router';
 import { Download } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { openedBundle } from '../../api/bundle';
 import { loadLog } from '../../api/logs';
+import { useRequest } from '../../components/use-request';
 import { mergeLines, sortableTime } from '../../lib/log-lines';
 import { saveFile } from '../../lib/save-file';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Failure, Loading } from '../../ui/states';
 import { LogLines } from './log-lines';
-import { serviceName } from './parts';
 import { useExistingApp } from './use-app';
 import { type LogView, useLogs } from './use-logs';
 import '../../ui/field.css';
@@ -48,7 +47,7 @@ export default function LogsTab() {
   const view = { sources: chosen ? [chosen] : all, search, at };
   const canFollow = !at && !openedBundle();
   const { page, error, retry } = useLogs(view, canFollow && wantsToFollow);
-  const download = useMutation({ mutationFn: () => saveLog(metadata.name, view) });
+  const download = useRequest({ mutationFn: () => saveLog(metadata.name, view) });
   return (
     <>
       <div className="log-tools">
@@ -100,7 +99,7 @@ function PartSelect({ parts, value, onChange }: InputProps & { parts: string[] }
       <option value="">{texts.all}</option>
       {parts.map((name) => (
         <option key={name} value={name}>
-          {serviceName(name)}
+          {name}
         </option>
       ))}
     </select>

@@ -1,7 +1,8 @@
 /** The frame of the pages about one app: how it is, what to do next, and its tabs. */
 
-import { Link, Outlet } from '@tanstack/react-router';
+import { Link, Outlet, useParams } from '@tanstack/react-router';
 import { ArrowUpRight } from 'lucide-react';
+import { useRef } from 'react';
 import { openedBundle } from '../../api/bundle';
 import type { App } from '../../api/resources';
 import { FixButton } from '../../components/fix-button';
@@ -38,20 +39,26 @@ const TABS: AppTab[] = ['overview', 'status', 'logs', 'usage', 'updates', 'chang
 
 export default function AppPage() {
   const { app, home } = useApp();
+  // An app that disappears from its own page was removed, which is no mistake in the URL.
+  const shown = useRef<App>(undefined);
+  if (app) shown.current = app;
+  const { namespace, name } = useParams({ strict: false }) as Record<string, string>;
+  const removed =
+    shown.current?.metadata.name === name && shown.current?.metadata.namespace === namespace && shown.current;
   useTitle(app ? appName(app) : t.home.apps);
   if (!home.isComplete) return <Loading lines={6} />;
   if (home.denial) return <Forbidden denial={home.denial} />;
   if (!app) {
     return (
       <Empty
-        title={t.details.notFound}
+        title={removed ? t.app.remove.done(appName(removed)) : t.details.notFound}
         action={
           <a className="btn" href={paths.home}>
             {t.shell.goHome}
           </a>
         }
       >
-        {t.shell.notFoundHint}
+        {!removed && t.shell.notFoundHint}
       </Empty>
     );
   }

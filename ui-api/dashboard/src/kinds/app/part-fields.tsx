@@ -3,7 +3,6 @@ import { useState } from 'react';
 import { catalogName } from '../../api/packages';
 import type { App } from '../../api/resources';
 import type { Form } from '../../components/form/form';
-import { readableName } from '../../lib/known-apps';
 import { t } from '../../texts/texts';
 import { Field } from '../../ui/field';
 import { listServices, setImage, splitReference } from './compose-text';
@@ -25,7 +24,7 @@ export default function PartFields({ app, form }: { app: App; form: Form }) {
       <h2>{texts.title}</h2>
       {services.map((service) => (
         <fieldset key={service.name} className="field group">
-          <legend className={services.length > 1 ? undefined : 'sr'}>{readableName(service.name)}</legend>
+          <legend className={services.length > 1 ? undefined : 'sr'}>{service.name}</legend>
           <div className="members">
             {service.image ? (
               <ImageFields

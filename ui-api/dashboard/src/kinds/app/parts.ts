@@ -1,20 +1,13 @@
-/** Names of an app's parts, as users understand them. */
-import { displayName } from '../../lib/known-apps';
+/** An app's services have the names from its Compose file on every screen. */
 import { plainMessage } from '../../lib/plain-message';
 import { t } from '../../texts/texts';
 
 /** The server adds it to the name of a part that contains a hyphen. */
 const HASH = /(?<=-.+)-[\da-f]{6}$/;
 
-/** The service `db` is the database. */
-export function serviceName(service: string): string {
-  const known = Object.entries(t.app.parts).find(([words]) => words.split(' ').includes(service));
-  return known?.[1] ?? displayName(service);
-}
-
-/** `paperless-db` of the app `paperless` is its database. */
+/** `paperless-db` of the app `paperless` is its service `db`. */
 export function partName(container: string, app: string): string {
-  return serviceName((container.startsWith(`${app}-`) ? container.slice(app.length + 1) : container).replace(HASH, ''));
+  return (container.startsWith(`${app}-`) ? container.slice(app.length + 1) : container).replace(HASH, '');
 }
 
 /** A message of the server about an app, with users' names for its parts. */

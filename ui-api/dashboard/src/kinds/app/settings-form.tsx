@@ -10,7 +10,7 @@ import { type Schema, schemaAt } from '../../api/schema';
 import { FocusTarget } from '../../components/focus-target';
 import { type Form, listAt } from '../../components/form/form';
 import { SchemaField } from '../../components/form/schema-field';
-import { fieldValue } from '../../lib/format';
+import { cores, fieldValue } from '../../lib/format';
 import { t } from '../../texts/texts';
 import { Field, Select } from '../../ui/field';
 import { AccessFields } from './access';
@@ -36,7 +36,7 @@ const LIMITS = [
     options: ['512Mi', '1Gi', '2Gi', '4Gi', '8Gi', '16Gi'],
     nameOf: fieldValue,
   },
-  { name: 'cpuLimit', label: texts.processor, options: ['1', '2', '4', '8'], nameOf: texts.cores },
+  { name: 'cpuLimit', label: texts.processor, options: ['1', '2', '4', '8'], nameOf: cores },
   { name: 'processLimit', label: texts.processes, options: [512, 4096, 16384], nameOf: String },
 ];
 

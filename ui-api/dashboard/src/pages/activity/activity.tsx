@@ -3,7 +3,7 @@ import { useEffect, useState } from 'react';
 import { loadHomeHistory } from '../../api/history';
 import { useObjects } from '../../api/live';
 import { loadProblems } from '../../api/problems';
-import type { App, Event, Resource } from '../../api/resources';
+import { type App, DISPLAY_NAME, type Event, type Resource } from '../../api/resources';
 import { useUserNames } from '../../api/users';
 import { FieldDifference } from '../../components/field-difference';
 import { useTitle } from '../../components/use-title';
@@ -13,7 +13,7 @@ import { Button } from '../../ui/button';
 import { Choice } from '../../ui/field';
 import { Empty, Failure, Loading } from '../../ui/states';
 import { Time } from '../../ui/time';
-import { type Entry, entriesOfEvent, entriesOfProblem, entryOfChange, type Filter, isByUser } from './entries';
+import { type Entry, entriesOfEvent, entriesOfProblem, entryOfChange, type Filter, isByUser, nameKey } from './entries';
 import './activity.css';
 
 const texts = t.pages.activity;
@@ -27,7 +27,7 @@ export default function ActivityPage() {
   const events = useObjects<Event & Resource>('events').items;
   const { data, error, isPending, hasNextPage, fetchNextPage, refetch } = useHistory(apps);
   const problems = useQuery({ queryKey: ['problems'], queryFn: loadProblems, refetchInterval: REFRESH });
-  const names = useUserNames();
+  const names = useNames();
   const [filter, setFilter] = useState<Filter>('everything');
   const [limit, setLimit] = useState(PAGE);
   useTitle(texts.title);
@@ -70,6 +70,14 @@ export default function ActivityPage() {
       {(hasOlderChanges || entries.length > limit) && <Button onClick={showOlder}>{texts.older}</Button>}
     </>
   );
+}
+
+function useNames() {
+  const names = useUserNames();
+  const lists = [useObjects('backuptargets'), useObjects('folders'), useObjects('notificationchannels')];
+  for (const { kind, metadata } of lists.flatMap(({ items }) => items))
+    names.set(nameKey({ kind, ...metadata }), metadata.annotations?.[DISPLAY_NAME] ?? '');
+  return names;
 }
 
 function useHistory(apps: App[]) {

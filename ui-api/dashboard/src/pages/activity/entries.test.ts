@@ -1,20 +1,27 @@
 import { expect, test } from 'vitest';
-import type { HomeChange } from '../../api/history';
+import type { Difference, HomeChange } from '../../api/history';
 import { t } from '../../texts/texts';
-import { entriesOfProblem, entryOfChange } from './entries';
+import { entriesOfProblem, entryOfChange, nameKey } from './entries';
 
-const names = new Map([['anna', 'Anna Müller']]);
+const names = new Map([
+  ['anna', 'Anna Müller'],
+  [nameKey({ kind: 'BackupTarget', name: 'usb' }), 'Blue drive'],
+]);
 const at = '2026-03-01T12:00:00Z';
 
 test.each([
   ['create', 'Restore', 'restore-6535f', 'started a restore'],
   ['create', 'Erasure', 'tank', 'requested a disk erase'],
-  ['create', 'Secret', 'link-f8420ad4-c572-4e16-9134-0123456789ab', 'added a password'],
+  ['delete', 'Secret', 'diary-registry', 'removed the stored credentials diary-registry'],
   ['create', 'App', 'jellyfin', 'installed Jellyfin'],
-  ['update', 'Disk', 'tank', 'changed the disk Tank'],
-  ['delete', 'Shortcut', 'printer-3fa9c1', 'removed the shortcut Printer'],
-  ['delete', 'MdnsName', 'photos', 'removed a setting'],
-])('%s of %s %s is a sentence', (verb, kind, name, expected) => {
+  ['update', 'Disk', 'tank', 'ejected the disk tank', 'spec.ejected'],
+  ['update', 'BackupTarget', 'usb', 'changed “Schedule” for the backup target Blue drive', 'spec.schedule'],
+  ['update', 'User', 'anna', 'changed “Language” and “Role”', 'spec.language spec.role'],
+  ['create', 'BackupTarget', 'nas', 'added the backup target nas'],
+  ['delete', 'NotificationChannel', 'phone', 'removed the notification channel phone'],
+  ['delete', 'Shortcut', 'printer-3fa9c1', 'removed the shortcut printer'],
+  ['delete', 'MdnsName', 'photos', `removed photos (${t.details.status.kinds.MdnsName})`],
+])('%s of %s %s is a sentence', (verb, kind, name, expected, fields = '') => {
   const change: HomeChange = {
     object: { kind, name },
     verb,
@@ -23,7 +30,7 @@ test.each([
     source: 'api',
     generation: 1,
     resourceVersion: '1',
-    differences: [],
+    differences: fields ? fields.split(' ').map((field) => ({ field, desired: 'true' }) as Difference) : [],
   };
   expect(entryOfChange(change, [], names).sentence).toBe(`Anna Müller ${expected}`);
 });

@@ -3,13 +3,12 @@ import type { Difference, HomeChange } from '../../api/history';
 import type { Problem } from '../../api/problems';
 import type { App, Event } from '../../api/resources';
 import { list } from '../../components/issue-words';
-import { authorName, describeChange, type Names } from '../../kinds/app/changes';
+import { authorName, describeChange, listFields, type Names } from '../../kinds/app/changes';
 import { describeEvent, isNotable } from '../../kinds/app/events';
 import { appName } from '../../kinds/app/status';
 import { capitalise } from '../../lib/field-name';
-import { folderName } from '../../lib/folder-name';
 import { duration } from '../../lib/format';
-import { displayName } from '../../lib/known-apps';
+import { objectName } from '../../lib/object-name';
 import { canVisit, paths } from '../../paths';
 import { t } from '../../texts/texts';
 
@@ -48,12 +47,15 @@ export const isByUser = ({ actor, verb, object }: HomeChange) =>
 const findApp = ({ namespace, name }: Omit<Reference, 'kind'>, apps: App[]) =>
   apps.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
 
+/** Where `Names` has the display name of an object. A Share has the name of its Folder. */
+export const nameKey = ({ kind, namespace, name }: Reference) =>
+  [kind === 'Share' ? 'Folder' : kind, namespace, name].join('/');
+
 function nameOf(object: Reference, apps: App[], names: Names): string {
   const { kind, name } = object;
   if (kind === 'App') return appName(findApp(object, apps) ?? { metadata: { name } });
-  if (kind === 'User' || kind === 'Namespace') return names.get(name) ?? displayName(name);
-  if (kind === 'Folder' || kind === 'Share') return folderName(name);
-  return kind === 'Token' ? name : displayName(name.replace(GENERATED, ''));
+  const given = names.get(kind === 'User' || kind === 'Namespace' ? name : nameKey(object));
+  return objectName(kind, kind === 'Shortcut' ? name.replace(GENERATED, '') : name, given);
 }
 
 /** What was changed, as a part of a sentence. */
@@ -63,7 +65,8 @@ function thingOf(object: Reference, apps: App[], names: Names): string {
     return texts.passwordsOf(nameOf({ ...object, kind: 'App', name: owner }, apps, names));
   const name = nameOf(object, apps, names);
   if (object.kind === 'App') return name;
-  return texts.named[object.kind]?.(name) ?? texts.unnamed[object.kind] ?? texts.setting;
+  const kind = t.details.status.kinds[object.kind];
+  return texts.named[object.kind]?.(name) ?? texts.unnamed[object.kind] ?? (kind ? `${name} (${kind})` : name);
 }
 
 function sentenceOf(change: HomeChange, apps: App[], names: Names): string {
@@ -75,6 +78,11 @@ function sentenceOf(change: HomeChange, apps: App[], names: Names): string {
     return texts.about(name, describeChange(change, names));
   const started = verb === 'create' && !isBack && texts.started[object.kind];
   if (started) return started(user, name);
+  const thing = thingOf(object, apps, names);
+  const fields = verb === 'update' && !isBack && object.kind !== 'Secret' ? change.differences : [];
+  const ejection = fields.find(({ field }) => field === 'spec.ejected');
+  if (ejection) return (ejection.desired === 'true' ? texts.ejected : texts.remounted)(user, thing);
+  if (fields.length > 0) return texts.changedFields(user, listFields(fields), thing);
   const action = isBack
     ? texts.broughtBack
     : verb === 'create'
@@ -82,7 +90,7 @@ function sentenceOf(change: HomeChange, apps: App[], names: Names): string {
       : verb === 'delete'
         ? texts.removed
         : texts.changed;
-  return action(user, thingOf(object, apps, names));
+  return action(user, thing);
 }
 
 export function entryOfChange(change: HomeChange, apps: App[], names: Names): Entry {

@@ -1,7 +1,8 @@
 /** Creates the report that is safe to post publicly, and shows it before it is copied. */
-import { useMutation } from '@tanstack/react-query';
+
 import { loadSupportReport } from '../../api/support';
 import { useConnectionReason } from '../../components/use-action';
+import { useRequest } from '../../components/use-request';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { CopyButton } from '../../ui/copy-button';
@@ -11,7 +12,7 @@ const texts = t.support.report;
 
 export function SupportReport() {
   const unavailable = useConnectionReason();
-  const { mutate, data, isPending, error } = useMutation({ mutationFn: loadSupportReport });
+  const { mutate, data, isPending, error } = useRequest({ mutationFn: loadSupportReport });
   const busy = isPending && texts.creating;
   const names = Object.entries(data?.names ?? {});
   return (

@@ -1,8 +1,8 @@
-import { useMutation } from '@tanstack/react-query';
 import { type ChangeEvent, useRef } from 'react';
 import { downloadSupportBundle } from '../../api/backups';
 import { openBundle, openedBundle } from '../../api/bundle';
 import type { Bundle } from '../../api/bundle/archive';
+import { useRequest } from '../../components/use-request';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -59,7 +59,7 @@ function AboutBundle({ bundle: { version, missing, ownLogs, read } }: { bundle: 
 
 function OpenSection() {
   const input = useRef<HTMLInputElement>(null);
-  const { mutate, error } = useMutation({ mutationFn: (file: File) => openBundle(file, paths.home) });
+  const { mutate, error } = useRequest({ mutationFn: (file: File) => openBundle(file, paths.home) });
   const open = ({ target }: ChangeEvent<HTMLInputElement>) => {
     if (target.files?.[0]) mutate(target.files[0]);
     // Otherwise the same file could not be chosen again.

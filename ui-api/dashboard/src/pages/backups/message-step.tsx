@@ -1,9 +1,10 @@
 /** The last step of the set-up: a way to be told of a failure, and a message that proves it. */
-import { useMutation } from '@tanstack/react-query';
+
 import { useState } from 'react';
 import { testChannel, transportOf, useChannels } from '../../api/notifications';
 import { HOUSEHOLD } from '../../api/resources';
 import { useCurrentUser } from '../../api/session';
+import { useRequest } from '../../components/use-request';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Failure, Loading } from '../../ui/states';
@@ -16,7 +17,7 @@ export function MessageStep({ onEnd }: { onEnd: () => void }) {
   const { items, isComplete } = useChannels();
   const [isChanging, setChanging] = useState(false);
   const namespace = user.hasAccount ? user.name : HOUSEHOLD;
-  const test = useMutation({ mutationFn: testChannel });
+  const test = useRequest({ mutationFn: testChannel });
   // The channel of a member is not told about backups, and a heartbeat tells nobody.
   const channel = items.find(
     ({ metadata, spec }) =>

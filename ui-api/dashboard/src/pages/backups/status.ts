@@ -1,7 +1,7 @@
 /** The state of targets and runs in words. Pure. */
 import { type Backup, type BackupTarget, DISPLAY_NAME, type Restore } from '../../api/resources';
 import { bytes, day } from '../../lib/format';
-import { readableName } from '../../lib/known-apps';
+import { objectName } from '../../lib/object-name';
 import { t } from '../../texts/texts';
 
 export type Run = Backup | Restore;
@@ -11,12 +11,12 @@ export type ItemNames = (item: string) => string;
 const texts = t.backups;
 
 export function targetName({ metadata }: BackupTarget): string {
-  return metadata.annotations?.[DISPLAY_NAME]?.trim() || readableName(metadata.name);
+  return objectName('BackupTarget', metadata.name, metadata.annotations?.[DISPLAY_NAME]);
 }
 
 export function nameOfTarget(name: string, targets: BackupTarget[]): string {
   const target = targets.find(({ metadata }) => metadata.name === name);
-  return target ? targetName(target) : readableName(name);
+  return target ? targetName(target) : name;
 }
 
 /** `today`, `on Sunday`. */

@@ -1,8 +1,10 @@
 /** What a drive is and what is on it, for the list and before it is erased. */
+
 import { useState } from 'react';
 import { useTargets } from '../../api/backup-targets';
+import { RequestError } from '../../api/errors';
 import { type Drive, driveName, type Partition } from '../../api/storage';
-import { accountName } from '../../lib/account-name';
+import { accountName, keepsLetters } from '../../lib/account-name';
 import { bytes } from '../../lib/format';
 import { t } from '../../texts/texts';
 import { Field } from '../../ui/field';
@@ -47,20 +49,23 @@ export function DriveFacts({ drive }: { drive: Drive }) {
   );
 }
 
-/** Users type any name, and it becomes one that fits into a path. */
-export const diskNameOf = (typed: string) => accountName(typed) || 'disk';
+/** Turns the typed name into one that fits into a path. Throws a problem for `NameField` if letters would be lost. */
+export function diskNameOf(typed: string): string {
+  if (keepsLetters(typed)) return accountName(typed);
+  throw new RequestError(422, t.drives.badName, 'Invalid', [{ field: 'metadata.name', message: t.drives.badName }]);
+}
 
 export function NameField({ problem }: { problem?: string }) {
   const [typed, setTyped] = useState('');
-  const name = diskNameOf(typed);
+  const name = keepsLetters(typed) && accountName(typed);
   return (
     <Field
       {...VERBATIM}
       name="name"
       autoComplete="off"
       label={t.storage.name}
-      hint={typed && name !== typed ? t.drives.calledAs(name) : t.storage.nameHint}
-      problem={problem}
+      hint={name && name !== typed ? t.drives.calledAs(name) : t.storage.nameHint}
+      problem={typed && !name ? t.drives.badName : problem}
       value={typed}
       onChange={({ target }) => setTyped(target.value)}
     />

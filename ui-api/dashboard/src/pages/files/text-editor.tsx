@@ -1,6 +1,7 @@
 /** Edits one text file of an app. The server keeps its line ends and its encoding. */
+
 import { useDebouncedValue } from '@mantine/hooks';
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { useMemo, useState } from 'react';
 import { RequestError } from '../../api/errors';
 import { type FileText, loadText, saveText, type TextPlace } from '../../api/files';
@@ -10,6 +11,7 @@ import { findSyntaxError, formatOf } from '../../components/editor/syntax';
 import { UnsavedGuard } from '../../components/editor/unsaved-guard';
 import YamlEditor from '../../components/editor/yaml-editor';
 import { useAction, useConnectionReason } from '../../components/use-action';
+import { useRequest } from '../../components/use-request';
 import { canRestart, restartApp } from '../../kinds/app/actions';
 import { appName } from '../../kinds/app/status';
 import { t } from '../../texts/texts';
@@ -47,7 +49,7 @@ function Draft({ app, place, title, opened }: EditorProps & { opened: FileText }
   const problems = useMemo(() => [(settled && findSyntaxError(settled, format)) || []].flat(), [settled, format]);
   const [warning, setWarning] = useState<TextProblem>();
   const offline = useConnectionReason();
-  const save = useMutation({
+  const save = useRequest({
     mutationFn: (typed: string) => saveText(place, { text: typed, version: base.version }),
     onSuccess: (saved) => setBase(saved),
   });

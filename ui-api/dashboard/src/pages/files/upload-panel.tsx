@@ -5,6 +5,7 @@ import { useLocation } from '@tanstack/react-router';
 import { useEffect, useState } from 'react';
 import { isAppShare, LISTINGS, nameOf, useNameChoices } from '../../api/files';
 import {
+  canChoose,
   chooseForName,
   clearUploads,
   isUnfinished,
@@ -95,11 +96,13 @@ function NameQuestion({ upload, isAlone }: { upload: Upload; isAlone: boolean })
       </p>
       {!isAlone && <Tick label={texts.forAll} checked={isForAll} onChange={setForAll} />}
       <div className="acts">
-        {[...choices, 'Skip' as const].map((choice) => (
-          <Button key={choice} onClick={() => chooseForName(upload, choice, isForAll)}>
-            {t.files.choices[choice]}
-          </Button>
-        ))}
+        {[...choices, 'Skip' as const]
+          .filter((choice) => canChoose(upload, choice))
+          .map((choice) => (
+            <Button key={choice} onClick={() => chooseForName(upload, choice, isForAll)}>
+              {t.files.choices[choice]}
+            </Button>
+          ))}
       </div>
     </>
   );

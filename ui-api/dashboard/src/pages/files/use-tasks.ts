@@ -7,6 +7,7 @@ import {
   type FileChange,
   type FilePlace,
   type IfExists,
+  isFolderAt,
   joinPath,
   LISTINGS,
   nameOf,
@@ -141,18 +142,25 @@ export function useTasks(place: FilePlace, onChanged: () => void) {
     // Moving back would bring no replaced file back.
     const canUndo = verb === 'move' && ifExists !== 'Replace';
     const origins = new Map<string, string>();
+    const irreplaceable = new Set<string>();
     const change = async (path: string) => {
       const to = joinPath(goal.path, nameOf(path));
       const isDuplicate = verb === 'copy' && goal.share === from && to === path;
       const body = { path, to, toShare: goal.share, ifExists: isDuplicate ? 'KeepBoth' : ifExists } as const;
-      const done = await transferFile(from, verb, { ...body, permanently });
+      const done = await transferFile(from, verb, { ...body, permanently }).catch(async (error) => {
+        if (isNameTaken(error) && ((await isFolderAt(from, path)) || (await isFolderAt(goal.share, to))))
+          irreplaceable.add(path);
+        throw error;
+      });
       const hasMoved = done.path !== path || goal.share !== from;
       if (canUndo && done.path && hasMoved && !done.skipped) origins.set(done.path, path);
       return done;
     };
     const offers = (result: Result) => {
       const taken = failedPaths(result, (error) => isNameTaken(error) || isBinFull(error));
-      const choices = choicesIn(goal.share).filter((choice) => taken.length > 0 && choice !== ifExists);
+      const choices = choicesIn(goal.share).filter(
+        (choice) => choice !== ifExists && taken.some((path) => choice === 'KeepBoth' || !irreplaceable.has(path)),
+      );
       return [
         ...(origins.size > 0 ? [{ label: texts.undo, run: () => void moveBack(goal.share, from, origins) }] : []),
         ...choices.map((choice) => ({

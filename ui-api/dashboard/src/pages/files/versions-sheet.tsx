@@ -1,11 +1,13 @@
 /** The backups that have a file or a folder, what such a folder held, and getting any of it back. */
-import { useMutation, useQueryClient } from '@tanstack/react-query';
+
+import { useQueryClient } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { RequestError } from '../../api/errors';
 import { LISTINGS, nameOf, parentOf } from '../../api/files';
 import { isMember } from '../../api/role';
 import { type FileVersion, restoreVersion, useEarlierFolder, useVersions } from '../../api/versions';
 import { SheetButton } from '../../components/sheet-button';
+import { useRequest } from '../../components/use-request';
 import { bytes, exact } from '../../lib/format';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -59,7 +61,7 @@ export function VersionsSheet({ folder, path, onClose }: SheetProps) {
 function RestoringSheet({ folder, path, onClose }: SheetProps) {
   const [opened, setOpened] = useState<FileVersion>();
   const queries = useQueryClient();
-  const restore = useMutation({
+  const restore = useRequest({
     mutationFn: (chosen: { path: string; version: string }) => restoreVersion(folder.name, chosen.path, chosen.version),
     onSettled: () => queries.invalidateQueries({ queryKey: LISTINGS }),
   });

@@ -1,9 +1,10 @@
 /** Shows the last backup of everything on a lost machine, and restores it on another one. */
 
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { MAIN, recoverMachine, useDestinations } from '../../api/machines';
 import { useConnectionReason } from '../../components/use-action';
+import { useRequest } from '../../components/use-request';
 import { capitalise } from '../../lib/field-name';
 import { dayAndTime } from '../../lib/format';
 import { t } from '../../texts/texts';
@@ -30,7 +31,7 @@ export function RecoverSheet({ name, onClose }: { name: string; onClose: () => v
     retry: false,
     gcTime: 0,
   });
-  const start = useMutation({
+  const start = useRequest({
     mutationFn: () => {
       const snapshots = plan.data?.items.flatMap(({ snapshot }) => snapshot ?? []);
       return recoverMachine(name, { to, dryRun: false, snapshots });

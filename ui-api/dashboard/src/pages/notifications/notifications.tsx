@@ -1,4 +1,3 @@
-import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { removeChannel, testChannel, transportOf, useChannels, useChannelUrl } from '../../api/notifications';
 import { HOUSEHOLD, type NotificationChannel } from '../../api/resources';
@@ -6,6 +5,7 @@ import { isMember } from '../../api/role';
 import { useCurrentUser } from '../../api/session';
 import { useOwnerName } from '../../api/users';
 import { useAction, useConnectionReason } from '../../components/use-action';
+import { useRequest } from '../../components/use-request';
 import { useTitle } from '../../components/use-title';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
@@ -53,7 +53,7 @@ export default function NotificationsPage() {
 function ChannelRow({ channel, namespace }: { channel: NotificationChannel; namespace: string }) {
   const { metadata, spec, status } = channel;
   const [isChanging, setChanging] = useState(false);
-  const test = useMutation({ mutationFn: () => testChannel(channel) });
+  const test = useRequest({ mutationFn: () => testChannel(channel) });
   const remove = useAction(() => removeChannel(channel));
   const { unavailable } = remove;
   const { url } = useChannelUrl(channel);

@@ -7,7 +7,7 @@ import { isStatus } from '../../api/errors';
 import { type OidcCode, requestOidcCode } from '../../api/oidc';
 import { useCurrentUser } from '../../api/session';
 import { useTitle } from '../../components/use-title';
-import { readableName } from '../../lib/known-apps';
+import { objectName } from '../../lib/object-name';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Failure, Loading } from '../../ui/states';
@@ -50,11 +50,11 @@ function Confirmation({ app, url }: OidcCode) {
   const { confirm } = t.oidc;
   return (
     <>
-      <h1>{confirm.title(readableName(app))}</h1>
+      <h1>{confirm.title(objectName('App', app))}</h1>
       <p className="soft lead" style={{ overflowWrap: 'anywhere' }}>
         {confirm.text(url.split('?')[0] ?? url)}
       </p>
-      <NextSteps href={url} label={confirm.continue(displayName ?? readableName(name))} />
+      <NextSteps href={url} label={confirm.continue(objectName('User', name, displayName))} />
     </>
   );
 }

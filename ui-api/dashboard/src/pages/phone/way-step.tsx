@@ -1,10 +1,11 @@
 /** The guide's first step, for admins: it tests the internet connection on request, and offers what to set up next. */
-import { useMutation } from '@tanstack/react-query';
+
 import { useState } from 'react';
 import { useDomain } from '../../api/domain';
 import { useLine } from '../../api/line';
 import type { RemoteAccess } from '../../api/resources';
 import { useConnectionReason } from '../../components/use-action';
+import { useRequest } from '../../components/use-request';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Mark } from '../../ui/mark';
@@ -25,7 +26,7 @@ export function WayStep({ access, onOpen }: { access?: RemoteAccess; onOpen: (pa
   const { domain } = useDomain();
   const unavailable = useConnectionReason();
   const [isSkipped, setSkipped] = useState(false);
-  const { mutate: judge, error, isPending } = useMutation({ mutationFn: () => check() });
+  const { mutate: judge, error, isPending } = useRequest({ mutationFn: () => check() });
   const isChosen = Boolean(access?.spec.relay ?? access?.spec.ipv6);
   const needsLine = !isChosen && !line;
   const offersTest = needsLine && !error && !isSkipped;

@@ -1,8 +1,8 @@
 /** What kind of line the home has, and which ways to it work there. For admins. */
 
-import { useMutation } from '@tanstack/react-query';
 import { type Line, useLine } from '../../api/line';
 import { useConnectionReason } from '../../components/use-action';
+import { useRequest } from '../../components/use-request';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -16,7 +16,7 @@ const MARKS = { Yes: 'ready', No: 'stopped', Unknown: 'wait' } as const;
 
 export function LineSection() {
   const { line, check } = useLine();
-  const { mutate, isPending, error } = useMutation({ mutationFn: () => check() });
+  const { mutate, isPending, error } = useRequest({ mutationFn: () => check() });
   const unavailable = useConnectionReason();
   return (
     <section className="remote-section" aria-label={texts.title}>
@@ -58,7 +58,7 @@ function Ways({ line }: { line: Line }) {
 export function RouterAddressForm() {
   const { check } = useLine();
   // A form is sent only once, and the answer may leave the question open.
-  const { mutateAsync, data } = useMutation({ mutationFn: async (address: string) => check(address).then(Date.now) });
+  const { mutateAsync, data } = useRequest({ mutationFn: async (address: string) => check(address).then(Date.now) });
   return (
     <CredentialForm
       key={data}

@@ -5,7 +5,7 @@ import { removeMailServer, saveMailServer, testMailServer } from '../../api/mail
 import type { MailServer } from '../../api/resources';
 import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
-import { readableName } from '../../lib/known-apps';
+import { displayName } from '../../lib/known-apps';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -49,7 +49,7 @@ function Entered({ server }: { server: MailServer }) {
         <ul>
           {apps.map((app) => (
             <li key={`${app.namespace}/${app.name}`}>
-              <a href={paths.app(app, 'configuration')}>{readableName(app.name)}</a>
+              <a href={paths.app(app, 'configuration')}>{displayName(app.name)}</a>
             </li>
           ))}
         </ul>

@@ -1,7 +1,8 @@
 /** All that a visitor from the internet sees of the dashboard if only apps are exposed. It needs no live connection. */
-import { useMutation } from '@tanstack/react-query';
+
 import { Outlet, useLocation } from '@tanstack/react-router';
 import { endSession, loadSessions } from '../../api/session';
+import { useRequest } from '../../components/use-request';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -26,7 +27,7 @@ export default function Away() {
 }
 
 function SignedIn({ name }: { name: string }) {
-  const signOut = useMutation({
+  const signOut = useRequest({
     mutationFn: async () => Promise.all((await loadSessions()).filter(({ current }) => current).map(endSession)),
     onSuccess: () => location.reload(),
   });

@@ -1,7 +1,8 @@
 /** A form that works without the live connection. Its values are read when it is sent, so password managers can fill it. */
-import { useMutation } from '@tanstack/react-query';
+
 import type { ComponentProps, ReactNode } from 'react';
 import { isStatus, RequestError } from '../../api/errors';
+import { useRequest } from '../../components/use-request';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Field } from '../../ui/field';
@@ -29,7 +30,7 @@ export interface CredentialFormProps {
 }
 
 export function CredentialForm({ send, button, isRisky, busy, wrong, children }: CredentialFormProps) {
-  const { mutate, error, isPending, isSuccess } = useMutation({
+  const { mutate, error, isPending, isSuccess } = useRequest({
     mutationFn: (data: FormData) => send((name) => String(data.get(name) ?? '')),
     gcTime: 0,
   });

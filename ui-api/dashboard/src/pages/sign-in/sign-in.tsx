@@ -1,4 +1,4 @@
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { lazy, Suspense, useCallback, useState } from 'react';
 import { canUsePasskeys, signInWithPasskey } from '../../api/passkeys';
 import {
@@ -10,6 +10,7 @@ import {
   signInWithPassword,
 } from '../../api/sign-in';
 import { LanguagePicker } from '../../components/language-picker';
+import { useRequest } from '../../components/use-request';
 import { accountName } from '../../lib/account-name';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -121,7 +122,7 @@ function PasswordForm() {
 }
 
 function PasskeyButton() {
-  const { mutate, error, isPending } = useMutation({ mutationFn: signInWithPasskey });
+  const { mutate, error, isPending } = useRequest({ mutationFn: signInWithPasskey });
   return (
     <>
       {error && <Refusal error={error} wrong={texts.unknownPasskey} />}

@@ -5,7 +5,6 @@ import { addCatalog, KNOWN_CATALOGS, removeCatalog, useCatalogs } from '../../ap
 import type { CatalogSource } from '../../api/resources';
 import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
-import { readableName } from '../../lib/known-apps';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Sentence } from '../../ui/sentence';
@@ -46,7 +45,7 @@ function CatalogSheet({ items, onClose }: { items: readonly CatalogSource[]; onC
         {items
           .filter(({ spec }) => !spec.catalog)
           .map((source) => (
-            <Catalog key={source.metadata.uid} name={readableName(source.metadata.name)} source={source} />
+            <Catalog key={source.metadata.uid} name={source.metadata.name} source={source} />
           ))}
       </ul>
       <details className="further-catalog">

@@ -37,13 +37,6 @@ export const app: Translation['app'] = {
   openNamed: (name) => `${name} öffnen`,
   settingUp: (name) => `${name} wird eingerichtet`,
   removingApp: (name) => `${name} wird entfernt`,
-  parts: {
-    'db database postgres postgresql mysql mariadb mongo mongodb': 'Datenbank',
-    'redis valkey cache memcached': 'Cache',
-    'web app server frontend webserver': 'Hauptdienst',
-    'worker jobs scheduler cron queue': 'Hintergrunddienst',
-    'migrate migrations migration init setup': 'Initialisierung',
-  },
   menu: {
     details: 'Details und Einstellungen',
     start: 'Starten',
@@ -78,6 +71,7 @@ export const app: Translation['app'] = {
     dataSize: (size, count) =>
       `Das sind ${size} in ${count} Dateien, mit allen Fotos und Dokumenten, die sie aufbewahrt.`,
     dataRemoved: 'Die Daten der App werden endgültig gelöscht.',
+    done: (name) => `${name} wurde entfernt`,
     deleteData: 'Auch die App-Daten löschen',
     action: (name) => `${name} entfernen`,
   },

@@ -53,7 +53,6 @@ export const configuration: Translation['configuration'] = {
     memory: 'Arbeitsspeicherlimit',
     processor: 'CPU-Limit',
     processes: 'Prozesslimit',
-    cores: (count) => (count === '1' ? '1 Kern' : `${count} Kerne`),
     name: 'Anzeigename',
     nameHint: 'Der Name im Dashboard. Die URL der App bleibt gleich.',
     own: 'App-Einstellungen',

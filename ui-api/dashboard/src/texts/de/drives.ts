@@ -14,6 +14,7 @@ export const drives: Translation['drives'] = {
   word: 'löschen',
   typeWord: (word, device) => `Gib „${word}“ ein, um alle Dateien auf ${device} zu löschen`,
   wrongWord: 'Das Bestätigungswort stimmt nicht. Es wurde nichts gelöscht',
+  badName: 'Der Name wird Teil eines Pfads. Verwende die Buchstaben A bis Z, Ziffern und Leerzeichen.',
   calledAs: (name) => `Wird als ${name} gespeichert.`,
   notReady: 'Eine neue Festplatte ist noch nicht bereit.',
   awaitsApproval: 'Wartet auf Genehmigung durch einen Admin.',

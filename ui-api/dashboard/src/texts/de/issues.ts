@@ -79,7 +79,10 @@ export const issues: Translation['issues'] = {
       effect: () =>
         'Nur wenn du diesen Proxy selbst betreibst. Hearth glaubt dann den Client-IP-Adressen, die er meldet, und das Gerät selbst gilt nicht mehr als lokal.',
     },
-    AnswerEverybody: { title: () => 'Offen lassen', effect: () => 'Nichts ändert sich, und Hearth fragt nicht mehr.' },
+    AnswerEverybody: {
+      title: () => 'Für das Internet offen lassen',
+      effect: () => 'Nichts ändert sich, und Hearth fragt nicht mehr.',
+    },
     Retry: {
       title: () => 'Erneut versuchen',
       effect: () => 'Hearth versucht den fehlgeschlagenen Schritt jetzt noch einmal.',

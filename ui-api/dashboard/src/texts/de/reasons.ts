@@ -321,13 +321,13 @@ export const reasons: Translation['reasons'] = {
   },
   BackupKeyRequired: {
     state: 'braucht den Wiederherstellungsschlüssel',
-    title: (name) => `Gib den Wiederherstellungsschlüssel für ${name} ein`,
+    title: (name) => `Gib den Wiederherstellungsschlüssel für die Sicherungen auf ${name} ein`,
     advice:
       'Dieses Ziel enthält schon Sicherungen. Gib ihren Wiederherstellungsschlüssel ein oder wähle ein leeres Ziel.',
   },
   BackupKeyUnconfirmed: {
     state: 'hat einen Schlüssel, den du aufbewahren musst',
-    title: (name) => `Bewahre den Wiederherstellungsschlüssel für ${name} auf`,
+    title: (name) => `Bewahre den Wiederherstellungsschlüssel für die Sicherungen auf ${name} auf`,
     advice:
       'Wenn dieser Server verloren geht, kann ohne ihn niemand die Sicherungen öffnen. Drucke ihn aus oder zeige, dass du ihn noch hast.',
   },

@@ -106,11 +106,11 @@ export const storage: Translation['storage'] = {
     moving: (disk) => `Wird verschoben nach: ${disk}`,
   },
   key: {
-    title: 'Wiederherstellungsschlüssel',
+    title: 'Wiederherstellungsschlüssel der Festplatte',
     sentence: (name) => `Bewahre den Wiederherstellungsschlüssel von ${name} getrennt vom Server auf.`,
     lead: 'Er öffnet die Festplatte, wenn du die Passphrase vergisst oder der Server ersetzt wird. Er wird nur angezeigt, bis du ihn bestätigst.',
     saved: 'Ich habe den Schlüssel gespeichert',
-    confirm: 'Bestätige deinen Wiederherstellungsschlüssel.',
+    confirm: 'Bestätige deinen Wiederherstellungsschlüssel der Festplatte.',
     passphrase: 'Neue Passphrase',
     passphraseHint: 'Mindestens 12 Zeichen. Du gibst sie nach jedem Neustart des Servers ein.',
     again: 'Passphrase bestätigen',
@@ -118,6 +118,6 @@ export const storage: Translation['storage'] = {
     button: 'Bestätigen und Festplatte verwenden',
     unlock: 'Entsperren',
     unlockTitle: (name) => `${name} entsperren`,
-    secret: 'Passphrase oder Wiederherstellungsschlüssel',
+    secret: 'Passphrase oder Wiederherstellungsschlüssel der Festplatte',
   },
 };

@@ -30,7 +30,7 @@ export const usage: Translation['usage'] = {
     free: (free, total) => `${free} von ${total} frei`,
     daysLeft: (days) => (days < 1.5 ? 'reicht höchstens noch einen Tag' : `reicht noch etwa ${Math.round(days)} Tage`),
     memory: (used, total) => `${used} von ${total} belegt`,
-    cores: (count) => (count === 1 ? '1 Kern' : `${count} Kerne`),
+    cores: (count) => (count === 1 ? '1 Kern' : `${count.toLocaleString('de')} Kerne`),
     more: 'Auslastung ansehen',
   },
 };

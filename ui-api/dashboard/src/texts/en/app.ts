@@ -36,14 +36,6 @@ export const app = {
   openNamed: (name: string) => `Open ${name}`,
   settingUp: (name: string) => `Setting up ${name}`,
   removingApp: (name: string) => `Removing ${name}`,
-  /** Usual names of services. */
-  parts: {
-    'db database postgres postgresql mysql mariadb mongo mongodb': 'Database',
-    'redis valkey cache memcached': 'Cache',
-    'web app server frontend webserver': 'Main service',
-    'worker jobs scheduler cron queue': 'Background worker',
-    'migrate migrations migration init setup': 'Setup task',
-  } as Record<string, string>,
   menu: {
     details: 'Details and settings',
     start: 'Start',
@@ -88,6 +80,7 @@ export const app = {
     dataSize: (size: string, count: string) =>
       `That’s ${size} in ${count} files, including any photos and documents stored in the app.`,
     dataRemoved: 'The app’s data will be permanently deleted.',
+    done: (name: string) => `${name} was removed`,
     deleteData: 'Also delete app data',
     action: (name: string) => `Remove ${name}`,
   },

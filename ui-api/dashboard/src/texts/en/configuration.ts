@@ -83,7 +83,6 @@ export const configuration = {
     memory: 'Memory limit',
     processor: 'CPU limit',
     processes: 'Process limit',
-    cores: (count: string) => (count === '1' ? '1 core' : `${count} cores`),
     name: 'Display name',
     nameHint: 'The name shown in the dashboard. The app’s URL stays the same.',
     own: 'App settings',

@@ -13,6 +13,7 @@ export const drives = {
   word: 'erase',
   typeWord: (word: string, device: string) => `Type “${word}” to delete all files on ${device}`,
   wrongWord: 'The confirmation word doesn’t match. Nothing was erased',
+  badName: 'The name becomes part of a path, so use the letters A to Z, digits and spaces.',
   calledAs: (name: string) => `Will be saved as ${name}.`,
   notReady: 'A new disk is not ready yet.',
   awaitsApproval: 'Waiting for admin approval.',

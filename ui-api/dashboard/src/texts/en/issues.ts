@@ -81,7 +81,7 @@ export const issues = {
         'Only if you run this proxy. Hearth will believe the client IP addresses that it reports, and the device itself will no longer count as local.',
     },
     AnswerEverybody: {
-      title: () => 'Keep open',
+      title: () => 'Keep open to the internet',
       effect: () => 'Nothing changes, and this warning won’t appear again.',
     },
     Retry: { title: () => 'Retry', effect: () => 'Runs the failed operation again now.' },

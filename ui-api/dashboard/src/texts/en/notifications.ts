@@ -71,7 +71,7 @@ export const notifications = {
       Critical: 'Critical issues only (data at risk)',
     },
     hasQuietHours: 'Quiet hours',
-    quietHint: 'Notifications are held until quiet hours end, unless data is at risk.',
+    quietHint: 'Notifications are delayed until quiet hours end, unless data is at risk.',
     start: 'From',
     end: 'Until',
   },

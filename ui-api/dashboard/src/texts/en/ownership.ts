@@ -7,7 +7,7 @@ export const ownership = {
   willBeReverted: 'This change will be reverted',
   reverted: (fields: string) => `Hearth reverts direct changes to: ${fields}. Edit the file instead.`,
   recreated: 'Hearth recreates the resource after you delete it. Remove it from the file instead.',
-  overridden: 'Your restriction holds as an override until the file agrees or an admin clears the override.',
+  overridden: 'Your restriction stays as an override until the file agrees or an admin clears the override.',
   continueAnyway: 'Continue anyway',
   cancel: 'Cancel',
   canceled: (file: string) => `Nothing was changed. Edit ${file} instead.`,

@@ -49,7 +49,7 @@ export const phone = {
     ],
     code: 'QR code for the dashboard',
     waiting: (name: string) =>
-      `Waiting for ${name} to open Hearth remotely. Connections over your home Wi-Fi don’t count.`,
+      `Waiting for ${name} to open Hearth remotely. Connections over your local network don’t count.`,
     trouble:
       'If the page doesn’t load, turn the tunnel off and on again. If that doesn’t help, an admin should check the remote access settings.',
   },
@@ -58,7 +58,8 @@ export const phone = {
   done: {
     heading: 'Remote access is working on your phone.',
     opened: (name: string) => `${name} opened Hearth remotely.`,
-    keep: (url: string) => `Bookmark ${url} on your phone, and turn on the tunnel when you’re away from home.`,
+    keep: (url: string) =>
+      `Bookmark ${url} on your phone, and turn on the tunnel when you’re outside your local network.`,
     certificate: 'Some of your apps require HTTPS. To use them, install the certificate on your phone too.',
   },
 };

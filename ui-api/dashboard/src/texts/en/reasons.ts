@@ -71,7 +71,7 @@ export const reasons: Record<string, ReasonWords> = {
   DiskKeyUnconfirmed: {
     state: 'has an unsaved recovery key',
     title: (name) => `Save the recovery key for disk ${name}`,
-    advice: 'Print and confirm the recovery key under Storage before the server restarts.',
+    advice: 'Print and confirm the disk recovery key under Storage before the server restarts.',
   },
   MirrorDegraded: {
     state: 'is missing a disk',

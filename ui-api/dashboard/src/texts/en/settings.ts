@@ -71,7 +71,7 @@ export const settings = {
     },
     addressHint: 'Choose an address that your router won’t assign to another device.',
     nameServersHint: 'Leave blank to use the gateway.',
-    lengthHint: 'Most home networks use 24 (subnet mask 255.255.255.0).',
+    lengthHint: 'Most local networks use 24 (subnet mask 255.255.255.0).',
     moreFields: 'More options',
     problems: {
       address: 'Enter a host address, such as 192.168.1.20. The prefix length must be between 8 and 30.',

@@ -34,7 +34,7 @@ export const storage = {
     removeLead:
       'The files stay on the disk. Its folders and the apps that use them are unavailable until you add the disk again with the same name.',
     replace: 'Replace missing disk',
-    saveKey: 'Save recovery key',
+    saveKey: 'Save disk recovery key',
   },
   drives: {
     title: 'Connected disks',
@@ -104,11 +104,11 @@ export const storage = {
     moving: (disk: string) => `Moving to: ${disk}`,
   },
   key: {
-    title: 'Recovery key',
-    sentence: (name: string) => `Store the recovery key for ${name} away from the server.`,
+    title: 'Disk recovery key',
+    sentence: (name: string) => `Store the recovery key for disk ${name} away from the server.`,
     lead: 'This key unlocks the disk if you forget the passphrase or replace the server. It won’t be shown again after you verify it.',
     saved: 'I’ve saved the key',
-    confirm: 'Verify your recovery key.',
+    confirm: 'Verify your disk recovery key.',
     passphrase: 'New passphrase',
     passphraseHint: 'At least 12 characters. You’ll enter it after every server restart.',
     again: 'Confirm passphrase',
@@ -116,6 +116,6 @@ export const storage = {
     button: 'Verify and use disk',
     unlock: 'Unlock',
     unlockTitle: (name: string) => `Unlock ${name}`,
-    secret: 'Passphrase or recovery key',
+    secret: 'Passphrase or disk recovery key',
   },
 };

@@ -29,7 +29,7 @@ export const usage = {
     free: (free: string, total: string) => `${free} of ${total} free`,
     daysLeft: (days: number) => (days < 1.5 ? 'a day or less left' : `about ${Math.round(days)} days left`),
     memory: (used: string, total: string) => `${used} of ${total} in use`,
-    cores: (count: number) => (count === 1 ? '1 core' : `${count} cores`),
+    cores: (count: number) => (count === 1 ? '1 core' : `${count.toLocaleString('en')} cores`),
     more: 'View usage',
   },
 };

@@ -20,7 +20,7 @@ export const users = {
     changing: { label: 'Updating', sentence: (name: string) => `Updating ${name}’s account.` },
     paused: {
       label: 'Paused',
-      sentence: (name: string) => `Changes for ${name} are on hold until auto-repair resumes.`,
+      sentence: (name: string) => `Changes for ${name} will wait until auto-repair resumes.`,
     },
     needsYou: { label: 'Action needed', sentence: (name: string) => `${name}’s account needs attention.` },
     removing: { label: 'Removing', sentence: (name: string) => `Removing ${name}.` },

@@ -37,13 +37,6 @@ export const app: Translation['app'] = {
   openNamed: (name) => `Abrir ${name}`,
   settingUp: (name) => `Preparando ${name}`,
   removingApp: (name) => `Quitando ${name}`,
-  parts: {
-    'db database postgres postgresql mysql mariadb mongo mongodb': 'Base de datos',
-    'redis valkey cache memcached': 'Caché',
-    'web app server frontend webserver': 'Servicio principal',
-    'worker jobs scheduler cron queue': 'Tareas en segundo plano',
-    'migrate migrations migration init setup': 'Inicialización',
-  },
   menu: {
     details: 'Detalles y ajustes',
     start: 'Iniciar',
@@ -77,6 +70,7 @@ export const app: Translation['app'] = {
     undo: 'Puedes restaurar la app con sus datos desde la App Store.',
     dataSize: (size, count) => `Son ${size} en ${count} archivos, con todas las fotos y los documentos que guarda.`,
     dataRemoved: 'Los datos de la app se eliminarán definitivamente.',
+    done: (name) => `Se eliminó ${name}`,
     deleteData: 'Eliminar también sus datos',
     action: (name) => `Quitar ${name}`,
   },

@@ -53,7 +53,6 @@ export const configuration: Translation['configuration'] = {
     memory: 'Límite de memoria',
     processor: 'Límite de CPU',
     processes: 'Límite de procesos',
-    cores: (count) => (count === '1' ? '1 núcleo' : `${count} núcleos`),
     name: 'Nombre visible',
     nameHint: 'El nombre que se muestra en el panel. La URL no cambia.',
     own: 'Ajustes de la app',

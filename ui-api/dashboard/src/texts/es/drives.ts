@@ -14,6 +14,7 @@ export const drives: Translation['drives'] = {
   word: 'borrar',
   typeWord: (word, device) => `Escribe «${word}» para eliminar todos los archivos de ${device}`,
   wrongWord: 'La palabra de confirmación no coincide. No se ha borrado nada',
+  badName: 'El nombre forma parte de una ruta: usa las letras de la A a la Z, cifras y espacios.',
   calledAs: (name) => `Se guardará como ${name}.`,
   notReady: 'Un disco nuevo aún no está listo.',
   awaitsApproval: 'Espera la aprobación de un administrador.',

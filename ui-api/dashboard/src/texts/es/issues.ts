@@ -77,7 +77,10 @@ export const issues: Translation['issues'] = {
       effect: () =>
         'Solo si tú administras este proxy. Hearth creerá las direcciones IP de cliente que indique, y el propio dispositivo dejará de contar como local.',
     },
-    AnswerEverybody: { title: () => 'Dejarlo abierto', effect: () => 'No cambia nada y Hearth deja de preguntar.' },
+    AnswerEverybody: {
+      title: () => 'Dejarlo abierto a internet',
+      effect: () => 'No cambia nada y Hearth deja de preguntar.',
+    },
     Retry: { title: () => 'Reintentar', effect: () => 'Hearth repite ahora el paso que falló.' },
     RetryUpdate: { title: () => 'Reintentar', effect: () => 'Hearth copia antes los datos y vuelve atrás si falla.' },
     MigrateDatabase: {

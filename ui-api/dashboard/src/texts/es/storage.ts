@@ -105,11 +105,11 @@ export const storage: Translation['storage'] = {
     moving: (disk) => `Moviendo a: ${disk}`,
   },
   key: {
-    title: 'Clave de recuperación',
+    title: 'Clave de recuperación del disco',
     sentence: (name) => `Guarda la clave de recuperación de ${name} lejos del servidor.`,
     lead: 'Abre el disco si olvidas la frase secreta o si cambias de servidor. Solo se muestra hasta que la confirmes.',
     saved: 'Ya la guardé',
-    confirm: 'Verifica tu clave de recuperación.',
+    confirm: 'Verifica tu clave de recuperación del disco.',
     passphrase: 'Nueva frase secreta',
     passphraseHint: 'Al menos 12 caracteres. La escribirás después de cada reinicio del servidor.',
     again: 'Confirmar la frase secreta',
@@ -117,6 +117,6 @@ export const storage: Translation['storage'] = {
     button: 'Confirmar y usar el disco',
     unlock: 'Desbloquear',
     unlockTitle: (name) => `Desbloquear ${name}`,
-    secret: 'Frase secreta o clave de recuperación',
+    secret: 'Frase secreta o clave de recuperación del disco',
   },
 };

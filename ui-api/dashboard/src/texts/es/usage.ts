@@ -30,7 +30,7 @@ export const usage: Translation['usage'] = {
     free: (free, total) => `${free} libres de ${total}`,
     daysLeft: (days) => (days < 1.5 ? 'queda un día o menos' : `quedan unos ${Math.round(days)} días`),
     memory: (used, total) => `${used} de ${total} en uso`,
-    cores: (count) => (count === 1 ? '1 núcleo' : `${count} núcleos`),
+    cores: (count) => (count === 1 ? '1 núcleo' : `${count.toLocaleString('es')} núcleos`),
     more: 'Ver el uso',
   },
 };

@@ -39,13 +39,6 @@ export const app: Translation['app'] = {
   openNamed: (name) => `Ouvrir ${name}`,
   settingUp: (name) => `Configuration ${de(name)}`,
   removingApp: (name) => `Retrait ${de(name)}`,
-  parts: {
-    'db database postgres postgresql mysql mariadb mongo mongodb': 'Base de données',
-    'redis valkey cache memcached': 'Cache',
-    'web app server frontend webserver': 'Service principal',
-    'worker jobs scheduler cron queue': 'Tâches de fond',
-    'migrate migrations migration init setup': 'Initialisation',
-  },
   menu: {
     details: 'Détails et réglages',
     start: 'Démarrer',
@@ -80,6 +73,7 @@ export const app: Translation['app'] = {
     dataSize: (size, count) =>
       `Cela fait ${size} dans ${count} fichiers, avec toutes les photos et tous les documents qu’elle garde.`,
     dataRemoved: 'Les données de l’appli seront définitivement supprimées.',
+    done: (name) => `L’appli ${name} a été supprimée`,
     deleteData: 'Supprimer aussi ses données',
     action: (name) => `Retirer ${name}`,
   },

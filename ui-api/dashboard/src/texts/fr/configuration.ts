@@ -53,7 +53,6 @@ export const configuration: Translation['configuration'] = {
     memory: 'Limite de mémoire',
     processor: 'Limite de CPU',
     processes: 'Limite de processus',
-    cores: (count) => `${count.replace('.', ',')} ${Number(count) < 2 ? 'cœur' : 'cœurs'}`,
     name: 'Nom affiché',
     nameHint: 'Le nom affiché dans le tableau de bord. L’URL ne change pas.',
     own: 'Réglages de l’appli',

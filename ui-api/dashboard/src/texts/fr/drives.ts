@@ -14,6 +14,7 @@ export const drives: Translation['drives'] = {
   word: 'effacer',
   typeWord: (word, device) => `Tapez « ${word} » pour supprimer tous les fichiers de ${device}`,
   wrongWord: 'Le mot de confirmation est incorrect. Rien n’a été effacé',
+  badName: 'Le nom fait partie d’un chemin : utilisez les lettres de A à Z, des chiffres et des espaces.',
   calledAs: (name) => `Sera enregistré sous le nom ${name}.`,
   notReady: 'Un nouveau disque n’est pas encore prêt.',
   awaitsApproval: 'En attente de l’approbation d’un admin.',

@@ -83,7 +83,7 @@ export const issues: Translation['issues'] = {
         'Uniquement si vous gérez ce proxy. Hearth croira les adresses IP des clients qu’il indique, et l’appareil lui-même ne sera plus considéré comme local.',
     },
     AnswerEverybody: {
-      title: () => 'Laisser ouvert',
+      title: () => 'Laisser ouvert à Internet',
       effect: () => 'Rien ne change, et Hearth ne pose plus la question.',
     },
     Retry: { title: () => 'Réessayer', effect: () => 'Hearth réessaie tout de suite l’étape qui a échoué.' },

@@ -109,11 +109,11 @@ export const storage: Translation['storage'] = {
     moving: (disk) => `Déplacement vers : ${disk}`,
   },
   key: {
-    title: 'Clé de récupération',
+    title: 'Clé de récupération du disque',
     sentence: (name) => `Rangez la clé de récupération ${de(name)} loin du serveur.`,
     lead: 'Elle ouvre le disque si vous oubliez la phrase secrète ou si le serveur est remplacé. Une fois confirmée, elle ne s’affiche plus.',
     saved: 'J’ai enregistré la clé',
-    confirm: 'Vérifiez votre clé de récupération.',
+    confirm: 'Vérifiez votre clé de récupération du disque.',
     passphrase: 'Nouvelle phrase secrète',
     passphraseHint: 'Au moins 12 caractères. Vous la saisissez après chaque redémarrage du serveur.',
     again: 'Confirmer la phrase secrète',
@@ -121,6 +121,6 @@ export const storage: Translation['storage'] = {
     button: 'Confirmer et utiliser le disque',
     unlock: 'Déverrouiller',
     unlockTitle: (name) => `Déverrouiller ${name}`,
-    secret: 'Phrase secrète ou clé de récupération',
+    secret: 'Phrase secrète ou clé de récupération du disque',
   },
 };

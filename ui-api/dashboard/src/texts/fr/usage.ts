@@ -30,7 +30,7 @@ export const usage: Translation['usage'] = {
     free: (free, total) => `${free} libres sur ${total}`,
     daysLeft: (days) => (days < 1.5 ? 'encore un jour au plus' : `encore ${Math.round(days)} jours environ`),
     memory: (used, total) => `${used} sur ${total}`,
-    cores: (count) => (count === 1 ? '1 cœur' : `${count} cœurs`),
+    cores: (count) => `${count.toLocaleString('fr')} ${count < 2 ? 'cœur' : 'cœurs'}`,
     more: 'Voir l’utilisation',
   },
 };

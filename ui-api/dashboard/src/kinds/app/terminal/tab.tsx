@@ -1,11 +1,11 @@
 /** A shell in one part of the app. It starts only on request, since each is in the history. */
-import { useMutation } from '@tanstack/react-query';
+
 import { lazy, Suspense, useState } from 'react';
 import { checkShell } from '../../../api/exec';
+import { useRequest } from '../../../components/use-request';
 import { t } from '../../../texts/texts';
 import { Button } from '../../../ui/button';
 import { Failure, Loading } from '../../../ui/states';
-import { serviceName } from '../parts';
 import { useExistingApp } from '../use-app';
 import '../../../ui/field.css';
 import './terminal.css';
@@ -20,7 +20,7 @@ export default function TerminalTab() {
   const [chosen, setChosen] = useState(spec.mainService);
   const part = parts.find(({ name }) => name === chosen) ?? parts[0];
   const [end, setEnd] = useState<{ error?: Error }>();
-  const open = useMutation({
+  const open = useRequest({
     mutationFn: async (container: string) => checkShell(namespace, container).then(() => container),
     onMutate: () => setEnd(undefined),
   });
@@ -38,7 +38,7 @@ export default function TerminalTab() {
           >
             {parts.map(({ name }) => (
               <option key={name} value={name}>
-                {serviceName(name)}
+                {name}
               </option>
             ))}
           </select>

@@ -5,7 +5,6 @@ import { withoutColours } from '../../../lib/log-lines';
 import { t } from '../../../texts/texts';
 import { CopyButton } from '../../../ui/copy-button';
 import { Failure, Loading } from '../../../ui/states';
-import { serviceName } from '../parts';
 
 const texts = t.remedies.updateLogs;
 
@@ -37,7 +36,7 @@ function ServiceLog({ app: { metadata, status }, service }: { app: App; service:
   return (
     <>
       <div className="acts">
-        <h3>{serviceName(service)}</h3>
+        <h3>{service}</h3>
         <CopyButton text={text} label={texts.title} />
       </div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls */}
