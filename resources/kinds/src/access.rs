@@ -45,7 +45,7 @@ pub struct Setup {
 /// Whether sign-in is required, and which users are allowed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum Audience {
-    /// Everyone on the network, without signing in.
+    /// Everyone on the local network, without signing in. This does not open the app to the internet.
     #[default]
     Everyone,
     /// All signed-in users.

@@ -297,7 +297,7 @@ impl Kind for Domain {
 fn check_only_one(_: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<Text> {
     let other = list("Domain").into_iter().next().filter(|_| old.is_none())?;
     let name = other["spec"]["name"].as_str()?;
-    Some(text!(OnlyOneDomain, "the home has the domain {name} already; remove that first"))
+    Some(text!(OnlyOneDomain, "this server already has the domain {name}; remove it first"))
 }
 
 fn check_name(name: &str, provider: DnsProvider) -> Result<(), String> {

@@ -62,7 +62,7 @@ pub struct NotificationChannelSpec {
     /// The lowest severity that triggers a notification or stops a heartbeat.
     #[serde(default)]
     pub minimum_severity: Severity,
-    /// A daily period during which only `Critical` issues are sent. Other issues are held until it ends.
+    /// A daily period during which only `Critical` issues are sent. Other issues are delayed until it ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quiet_hours: Option<QuietHours>,
 }

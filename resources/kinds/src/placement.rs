@@ -106,7 +106,7 @@ fn check_machine(node: &str, list: ListObjects<'_>) -> Option<Text> {
     (node != MAIN && !list("Machine").iter().any(is_usable)).then(|| {
         text!(
             SpecMachineNotFound,
-            "spec.node: this home has no machine {node:?}; `hearth machine list` shows the names"
+            "spec.node: this server has no machine {node:?}; `hearth machine list` shows the names"
         )
     })
 }

@@ -219,5 +219,5 @@ pub(crate) fn conflict(message: Text) -> ApiError {
 
 /// Backup targets and encrypted Disks confirm their keys in the same way.
 pub(crate) fn wrong_key_groups() -> Text {
-    text!(KeyGroupsWrong, "this does not match the last two groups of the recovery key")
+    text!(KeyGroupsWrong, "this does not match the last two groups of the backup recovery key")
 }

@@ -365,7 +365,7 @@ pub(crate) fn check_replaceable<'a>(containers: impl IntoIterator<Item = &'a Con
         return Err(text!(
             DatabaseNotReplaced,
             "The app's database was not replaced because its current data could not be saved; free up disk space and try \
-             again, or use --discard-database to discard that data"
+             again, or choose to discard that data (--discard-database)"
         ));
     }
     Ok(())
@@ -392,7 +392,7 @@ pub(crate) fn describe_exit(code: i64) -> Option<Text> {
             text!(
                 DatabaseMustBeReplaced,
                 "it must be replaced, but its current data could not be saved; free up disk space and try again, or \
-                 restore or roll back the app with --discard-database to discard that data"
+                 restore or roll back the app and choose to discard that data (--discard-database)"
             )
         }
         15 => text!(DumpCutShort, "the dump is truncated and was not loaded; restore an earlier backup"),

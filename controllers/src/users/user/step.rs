@@ -132,7 +132,7 @@ impl Step for UserStep {
                 text!(DisableAccount, "Disable the account, including SMB and SSH access")
             }
             Self::EndSessions => text!(EndSessions, "End sessions that are no longer allowed"),
-            Self::AdoptAccount => text!(AdoptAccount, "Adopt a previous user's account"),
+            Self::AdoptAccount => text!(AdoptAccount, "Reuse a previous user's account"),
             Self::RemoveAccount(Reservation { archive_path, home, .. }) => text!(
                 RemoveAccount,
                 "Remove the account; the user's files are kept in {archive_path} and {home}"
@@ -159,7 +159,7 @@ impl Step for UserStep {
                 ("Disabled", text!(AccountDisabled, "Disabled the account, including SMB and SSH access"))
             }
             Self::EndSessions => ("Ended", text!(SessionsEnded, "Ended sessions that are no longer allowed")),
-            Self::AdoptAccount => ("Adopted", text!(AccountAdopted, "Adopted a previous user's account")),
+            Self::AdoptAccount => ("Adopted", text!(AccountAdopted, "Reused a previous user's account")),
             Self::RemoveAccount(Reservation { archive_path, home, .. }) => (
                 "Removed",
                 text!(

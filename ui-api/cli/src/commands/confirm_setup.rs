@@ -44,8 +44,8 @@ pub(super) async fn run(args: ConfirmSetup, client: &Client, out: &Output) -> Ou
     }
     client.patch(&target, &json!({ "spec": { "access": { "setup": { "done": true } } } })).await?;
     let who = match access.who {
-        Audience::Everyone => "everyone on your network",
-        Audience::Household => "everyone who signs in to Hearth",
+        Audience::Everyone => "everyone on your local network",
+        Audience::Household => "all signed-in users",
         Audience::People => "the selected users and admins",
     };
     out.record(&target, "changed");

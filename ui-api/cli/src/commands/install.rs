@@ -48,7 +48,7 @@ pub(super) struct Install {
     yes: bool,
     #[command(flatten)]
     grants: GrantFlags,
-    /// Who can open the app: everyone, household, or usernames such as anna,jonas.
+    /// Who can open the app: everyone (on the LAN), household (signed-in users), or usernames such as anna,jonas.
     #[arg(long, value_name = "USERS")]
     access: Option<String>,
     /// Disk to store the app's data on; see `hearth disk list`.
@@ -89,7 +89,7 @@ pub(super) struct Uninstall {
 
 #[derive(Debug, Args)]
 pub(super) struct GrantFlags {
-    /// Grant a permission, such as folder:photos or port:NAME:everybody; can be repeated.
+    /// Grant a permission, such as folder:photos; can be repeated. port:NAME:everybody opens a port to the internet.
     #[arg(long, value_name = "ID")]
     grant: Vec<String>,
     /// Deny a permission, such as host-network; can be repeated.

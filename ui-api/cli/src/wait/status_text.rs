@@ -50,7 +50,7 @@ pub(crate) fn next_automatic(status: &AppStatus, now: Timestamp) -> Option<Strin
 }
 
 pub(crate) fn held(status: &AppStatus) -> Option<String> {
-    status.update.as_ref().filter(|update| update.held).map(|_| "held back".into())
+    status.update.as_ref().filter(|update| update.held).map(|_| "on hold".into())
 }
 
 pub(crate) fn activity(phase: UpdatePhase) -> &'static str {
@@ -121,7 +121,7 @@ pub(crate) fn next_step(target: &Target, update: &UpdateStatus, now: Timestamp) 
             format!("restore the replaced version and data with `{rollback}` within {left}")
         }
         (UpdatePhase::Succeeded, Some(left)) => format!("undo it with `{rollback}` within {left}"),
-        _ if is_rollback && update.held => format!("install the held-back version with `{upgrade}`"),
+        _ if is_rollback && update.held => format!("install the version that is on hold with `{upgrade}`"),
         (UpdatePhase::Succeeded, None) if update.snapshot.is_none() && !is_skip(update) => {
             format!("undo it with `{rollback}`")
         }

@@ -123,7 +123,7 @@ async fn root_is_reminded_of_setup_until_it_is_confirmed() {
     assert_contains(&run(&server, "status", Exit::Done).await, &["`hearth confirm-setup n8n`"]);
     run(&server, "stop n8n --wait", Exit::Done).await;
     let printed = run(&server, "confirm-setup n8n", Exit::Done).await;
-    assert_contains(&printed, &["is not running", "everyone on your network"]);
+    assert_contains(&printed, &["is not running", "everyone on your local network"]);
     assert_eq!(get(&server, "app/n8n").await["spec"]["access"]["setup"], json!({ "done": true }));
     assert!(!run(&server, "status", Exit::Done).await.contains("confirm-setup"));
     assert_contains(&run(&server, "confirm-setup n8n", Exit::Done).await, &["is not waiting"]);
@@ -213,7 +213,7 @@ async fn plan_names_what_becomes_of_a_project() {
         .unwrap();
     fs::write(folder.join(".env"), "\u{feff}# Für\rTAG=2\rDB_PASSWORD=my-own\r").unwrap();
     let plan = run(&server, &format!("install {}", folder.display()), Exit::Done).await;
-    assert_contains(&plan, &["Everyone who signs in", "`pages` is not imported", "Warnings:", "privileged"]);
+    assert_contains(&plan, &["Signed-in users", "`pages` is not imported", "Warnings:", "privileged"]);
     let spec = get(&server, "app/wiki").await["spec"].to_string();
     assert!(spec.contains("wiki:2") && !spec.contains("changeme") && !spec.contains("my-own"), "{spec}");
 

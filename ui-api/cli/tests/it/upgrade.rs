@@ -147,7 +147,7 @@ async fn failed_update_is_reported_until_it_is_skipped() {
     );
     expect(&server, "why app/notes", Exit::Done, &["Cause", "skip this version"]).await;
     expect(&server, "status", Exit::Done, &["UpdateRolledBack", "hearth why app/notes"]).await;
-    expect(&server, "upgrade notes --dry-run", Exit::Done, &["held-back version", "notes:2"]).await;
+    expect(&server, "upgrade notes --dry-run", Exit::Done, &["Retry the update", "notes:2"]).await;
     expect(&server, "rollback notes --yes", Exit::Done, &["No data is replaced", "skipped the new"]).await;
     assert!(!expect(&server, "status", Exit::Done, &[]).await.contains("UpdateRolledBack"));
     expect(&server, "upgrade --all --yes", Exit::Done, &["No updates"]).await;

@@ -13,7 +13,7 @@ test('a message loses its CLI flag, and other fields keep theirs', () => {
 
 test('a flag is part of a command, or in parentheses', () => {
   // These follow a command, or answer a request that the dashboard never sends.
-  const forTerminals = ['DecideNasBackup', 'LinkUserMissing'];
+  const forTerminals = ['DecideNasBackup', 'KeptDataNeedsNoNode', 'LinkUserMissing'];
   const bare = Object.entries(templates).filter(([, text]) => / --[a-z]/.test(text.replace(/`[^`]*`/g, '')));
   expect(bare.map(([code]) => code).filter((code) => !forTerminals.includes(code))).toEqual([]);
 });

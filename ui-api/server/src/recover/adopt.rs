@@ -81,7 +81,7 @@ impl Adoption<'_> {
         let inventory = read_inventory(self.backends, self.naming).await.map_err(|error| {
             text!(
                 AdoptionMachineUnreadable,
-                "nothing was adopted, because the machine's state cannot be read: {cause}",
+                "nothing was recovered, because the machine's state cannot be read: {cause}",
                 cause = Text::detail(error)
             )
         })?;

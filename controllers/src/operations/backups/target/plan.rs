@@ -291,7 +291,7 @@ fn find_problem(
             Reason::BackupKeyUnconfirmed,
             text!(
                 BackupKeyUnconfirmed,
-                "The backups cannot be restored without the recovery key; confirm that you have saved it somewhere other \
+                "The backups cannot be restored without their recovery key; confirm that you have saved it somewhere other \
                  than this machine"
             ),
         ),

@@ -23,7 +23,7 @@ pub(super) struct Key {
     /// Verify that you have saved the key by entering its last two groups.
     #[arg(long, conflicts_with = "enter")]
     confirm: bool,
-    /// Enter the recovery key for a target that already contains backups.
+    /// Enter the backup recovery key for a target that already contains backups.
     #[arg(long)]
     enter: bool,
 }
@@ -58,13 +58,13 @@ pub(super) async fn show(name: &str, client: &Client, out: &Output) -> Outcome {
     let BackupKey { key } = answer.parse()?;
     out.answer(json!({ "target": name, "key": key }));
     out.line(&key);
-    out.note("Print this recovery key or write it down, and store it away from this machine. The backups cannot be restored without it.");
+    out.note("Print this backup recovery key or write it down, and store it away from this machine. The backups cannot be restored without it.");
     out.note(&format!("Then run `hearth backup key --target {name} --confirm`."));
     Ok(Exit::Done)
 }
 
 pub(super) async fn enter(name: &str, client: &Client, out: &Output) -> Result<(), Failure> {
-    let key = prompt::read_hidden("Recovery key", out).await?;
+    let key = prompt::read_hidden("Backup recovery key", out).await?;
     client.call_raw(EnterBackupKey { name: name.into(), body: BackupKey { key } }).await?;
     Ok(())
 }

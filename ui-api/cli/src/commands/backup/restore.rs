@@ -33,7 +33,7 @@ const ADDED_TARGET: &str = "restored";
     after_help = "Examples:\n  hearth backup restore folder/photos 2026/beach.jpg\n  hearth backup restore app/immich --backup usb-20261224-033000\n  hearth backup restore app/immich --as immich-old\n  hearth backup restore app/immich --test\n  hearth backup restore home --lost-disk tank=spare\n  sudo hearth backup restore home --disk 3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13"
 )]
 pub(super) struct Restore {
-    /// What to restore: an app name, folder/NAME, folder/USER/files, or home for the entire server.
+    /// What to restore: an app name, folder/NAME, folder/USER/files, or `home` for the entire server.
     #[arg(value_name = "ITEM", value_parser = parse_item)]
     item: Item,
     /// Only restore these files or directories, as listed by `hearth backup show`.

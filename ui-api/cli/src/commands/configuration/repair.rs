@@ -53,7 +53,7 @@ pub(super) enum RepairCommand {
     },
     /// Keep resources that are no longer in the manifests directory, until that list changes.
     KeepUndeclared,
-    /// Adopt apps and data that exist on this machine but not in the configuration database.
+    /// Recover apps and data that exist on this machine but not in the configuration database.
     Adopt(Adopt),
     /// Rebuild a lost configuration database from what is on this machine. The server must be stopped.
     Rebuild(Box<Rebuild>),
@@ -71,10 +71,10 @@ pub(super) struct Status {
 
 #[derive(Debug, Args)]
 pub(super) struct Adopt {
-    /// What to adopt: an app name, app/NAMESPACE/NAME, volume/NAME, an instance's UID, or "system".
+    /// What to recover: an app name, app/NAMESPACE/NAME, volume/NAME, an instance's UID, or "system".
     #[arg(value_name = "ITEM", required_unless_present = "all")]
     items: Vec<String>,
-    /// Adopt everything except deleted apps.
+    /// Recover everything except deleted apps.
     #[arg(long, conflicts_with = "items")]
     all: bool,
 }
@@ -187,11 +187,11 @@ async fn print_offline_status(dir: &Path, output: Option<OutputFormat>, out: &Ou
 fn print_adoption(answer: RawResponse<AdoptionReport>, out: &Output) -> Outcome {
     let AdoptionReport { adopted, refused, missing } = answer.parse()?;
     out.answer(answer.json);
-    adopted.iter().for_each(|item| out.line(&format!("{item} adopted")));
+    adopted.iter().for_each(|item| out.line(&format!("{item} recovered")));
     missing.iter().for_each(|item| out.line(&format!("  missing: {item}")));
     refused.iter().for_each(|RefusedItem { item, reason }| out.message(&format!("{item}: {reason}")));
     if refused.is_empty() && adopted.is_empty() {
-        out.note("nothing to adopt");
+        out.note("nothing to recover");
     }
     Ok(if refused.is_empty() { Exit::Done } else { Exit::Conflict })
 }

@@ -94,7 +94,7 @@ async fn approve(name: &str, message: &str, client: &Client, out: &Output) -> Re
 }
 
 async fn unlock(name: &str, client: &Client, out: &Output) -> Result<(), Failure> {
-    let key = prompt::read_hidden("Passphrase or recovery key", out).await?;
+    let key = prompt::read_hidden("Passphrase or disk recovery key", out).await?;
     client.call_raw(UnlockDisk { name: name.into(), body: DiskKey { key, passphrase: None } }).await?;
     Ok(())
 }
@@ -108,7 +108,7 @@ async fn confirm_key(disk: &Disk, client: &Client, out: &Output) -> Result<(), F
     } else {
         out.line(&shown)
     }
-    out.message("This is the recovery key. Print it or write it down, and store it away from this machine. It will not be shown again.");
+    out.message("This is the disk recovery key. Print it or write it down, and store it away from this machine. It will not be shown again.");
     let again = |failure: Failure| {
         failure.hint(format!("run `hearth disk mount {name}` before the machine restarts"))
     };

@@ -51,7 +51,7 @@ pub(super) struct RunningOptions {
     /// With --running: exclude a web UI or hostname from the plan; can be repeated.
     #[arg(long, value_name = "NAME", requires = "running")]
     exclude: Vec<String>,
-    /// With --running: who can open the app: everyone, household, or usernames such as anna,jonas.
+    /// With --running: who can open the app: everyone (on the LAN), household (signed-in users), or usernames such as anna,jonas.
     #[arg(long, value_name = "USERS", requires = "running")]
     access: Option<String>,
     /// With --running: import the app even though it loses its connection to this container; can be repeated.

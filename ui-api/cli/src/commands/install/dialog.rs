@@ -86,8 +86,8 @@ fn machine_line(MachineChoice { name, obstacle, .. }: &MachineChoice, chosen: &s
 
 fn access_line(access: &Access) -> String {
     let who = match access.who {
-        Audience::Everyone => "Everyone on your network".to_owned(),
-        Audience::Household => "Everyone who signs in to Hearth".to_owned(),
+        Audience::Everyone => "Everyone on your local network".to_owned(),
+        Audience::Household => "Signed-in users".to_owned(),
         Audience::People => [access.people.as_slice(), &["admins".to_owned()]].concat().join(", "),
     };
     let when = if access.pending_setup().is_some() { ", once it is set up" } else { "" };
@@ -137,7 +137,7 @@ pub(crate) fn grant_lines(grant: &Grant) -> [String; 2] {
         .iter()
         .any(|port| port.reach == Some(hearth_kinds::permissions::PortReach::Home))
     {
-        flag += &format!(", or --grant {}:everybody", grant.id);
+        flag += &format!(", or --grant {}:everybody to open it to the internet", grant.id);
     }
     let obstacle = grant.obstacle.as_ref().map(|obstacle| format!(" ({obstacle})")).unwrap_or_default();
     [grant.sentence.to_string(), format!("  {}{obstacle}  {}", grant.reason, paint(Style::Dim, &flag))]

@@ -25,7 +25,7 @@ pub(super) fn update_lines(
     if !plan.is_update() {
         return [edit, section("Notes:", &change.notes)].concat();
     }
-    let title = if plan.is_retry { "Install the held-back version of" } else { "Update" };
+    let title = if plan.is_retry { "Retry the update of" } else { "Update" };
     let mut images = image_lines(change, "new build", out);
     if images.is_empty() {
         images.push(

@@ -86,7 +86,7 @@ fn try_plan(
     } else if is_current {
         change.notes.push(text!(
             RollbackSkipsVersion,
-            "The held-back version is skipped. Newer versions will still be offered."
+            "The version that is on hold is skipped. Newer versions will still be offered."
         ));
     }
     let (revision, snapshot_name) = (target.name_any(), snapshot.map(ResourceExt::name_any));

@@ -191,7 +191,7 @@ impl Update<'_> {
             ));
         }
         if self.stays_undone() {
-            notes.push(text!(UndoneStaysHeld, "The version that was rolled back is still held back."));
+            notes.push(text!(UndoneStaysHeld, "The version that was rolled back is still on hold."));
         }
         if self.options.try_on_copy && plan.is_update() {
             notes.push(text!(

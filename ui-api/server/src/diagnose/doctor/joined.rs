@@ -63,7 +63,7 @@ fn check_agent(state: &AgentState) -> Vec<Check> {
     if check.status == CheckStatus::Warning && !state.unknown.is_empty() {
         check.next = text!(
             SeeAdoptable,
-            "`hearth configuration status` lists the apps on that machine that can be adopted"
+            "`hearth configuration status` lists the apps on that machine that can be recovered"
         );
     }
     let held = state.heartbeat.as_ref().and_then(|heartbeat| heartbeat.held.as_ref()).map(|held| {

@@ -75,8 +75,8 @@ pub(super) fn check_reach(store: &Store) -> Option<Check> {
             text!(ReachUndecided, "the dashboard, apps and shared folders accept connections from anywhere"),
             text!(
                 DecideReach,
-                "restrict access to the LAN with `hearth set homenetwork/home reach=Home`, or keep it open with \
-                 `reach=Everybody`"
+                "restrict access to the LAN with `hearth set homenetwork/home reach=Home`, or keep it open to \
+                 the internet with `reach=Everybody`"
             ),
         )
     })

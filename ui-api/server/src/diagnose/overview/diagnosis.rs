@@ -95,7 +95,7 @@ pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String 
             "Start Samba with `systemctl start smbd`; if it is already running, check the system load"
         }
         Diagnosis::ReachUndecided => {
-            "Decide with `hearth set homenetwork/home reach=Home`, or with `reach=Everybody`"
+            "Allow only the LAN with `hearth set homenetwork/home reach=Home`, or also the internet with `reach=Everybody`"
         }
         Diagnosis::LanUndecided => {
             "Allow an app with `hearth set APP permissions.lan=true`, or block it with `permissions.lan=false`"

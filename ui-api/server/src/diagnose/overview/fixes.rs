@@ -50,14 +50,14 @@ impl Situation<'_> {
             Diagnosis::ProxyDown | Diagnosis::PortsUnguarded => vec![self.retry()],
             Diagnosis::ReachUndecided => vec![
                 self.set_reach("Home", "AnswerAtHome", "Restrict to local network"),
-                self.set_reach("Everybody", "AnswerEverybody", "Keep open"),
+                self.set_reach("Everybody", "AnswerEverybody", "Keep open to the internet"),
             ],
             Diagnosis::LanUndecided => {
                 vec![self.set_lan(true, "AllowLan", "Allow"), self.set_lan(false, "BlockLan", "Block")]
             }
             Diagnosis::PortsUndecided => vec![
                 self.keep_ports_open(false, "AnswerAtHome", "Restrict to local network"),
-                self.keep_ports_open(true, "AnswerEverybody", "Keep open"),
+                self.keep_ports_open(true, "AnswerEverybody", "Keep open to the internet"),
             ],
             Diagnosis::UpdateRolledBack | Diagnosis::UpdateBlocked => match self.review_rollback() {
                 Some(fix) => vec![Some(fix)],

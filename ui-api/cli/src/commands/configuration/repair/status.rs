@@ -99,7 +99,7 @@ fn instances(status: &RecoveryStatus, next: &mut Vec<(String, &'static str)>) ->
                 format!("App {app} was deleted, but its data was kept: {data}")
             }
             (Some(app), _) => {
-                next.push((format!("hearth configuration adopt app/{app}"), "adopt the app"));
+                next.push((format!("hearth configuration adopt app/{app}"), "recover the app"));
                 format!("App {app} exists on {place} but not in the configuration database: {data}")
             }
             (None, None) => format!("Data that does not belong to any app: {data}"),
@@ -112,7 +112,7 @@ fn instances(status: &RecoveryStatus, next: &mut Vec<(String, &'static str)>) ->
         );
         next.push((
             "hearth configuration adopt --all".to_owned(),
-            "adopt the reverse proxy and all apps that were not deleted",
+            "recover the reverse proxy and all apps that were not deleted",
         ));
     }
     lines
@@ -121,7 +121,7 @@ fn instances(status: &RecoveryStatus, next: &mut Vec<(String, &'static str)>) ->
 fn kept(status: &RecoveryStatus, next: &mut Vec<(String, &'static str)>) -> Vec<String> {
     let kept = status.kept.as_deref().unwrap_or_default();
     if !kept.is_empty() {
-        next.push(("hearth apply -f FILE".to_owned(), "declare these resources again to adopt them"));
+        next.push(("hearth apply -f FILE".to_owned(), "declare these resources again to recover them"));
     }
     kept.iter().map(|kept| format!("{} {} exists, but its object is missing", kept.kind, kept.name)).collect()
 }

@@ -126,8 +126,8 @@ fn should_adopt(
         (None, _, Some(user)) => {
             let message = text!(
                 OtherContainerWrites,
-                "the container {user} can write to {path}; stop the container first, or choose whether to adopt or copy \
-                 the directory"
+                "the container {user} can write to {path}; stop the container first, or choose whether to copy the \
+                 directory or use it in place"
             );
             Err(Problem::new("adopt", message))
         }
