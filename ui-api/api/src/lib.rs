@@ -59,6 +59,7 @@ pub mod sign_in;
 pub mod sleep;
 pub mod storage;
 pub mod support;
+pub mod tree;
 pub mod update;
 pub mod usage;
 pub mod versions;

@@ -12,6 +12,7 @@ use crate::manifests::{AdoptionRequest, ManifestsReport, RemovalRequest, SourceA
 use crate::overview::Overview;
 use crate::problems::ProblemHistory;
 use crate::support::SupportReport;
+use crate::tree::ObjectWithDependents;
 use crate::usage::{
     AppUsage, AppUsageQuery, ContainerUsage, ContainerUsageQuery, DiskUsage, MachineUsage, MachineUsageQuery,
 };
@@ -44,6 +45,14 @@ endpoints! {
     /// Lists the changes to a namespaced object, each with the resulting spec. Deleted objects keep their history.
     ListObjectHistory(plural, namespace, name): GET "/hearth/v1/history/{plural}/{namespace}/{name}"
         { access: Permission("get the object's history"), returns: List<ChangeWithSpec> }
+
+    /// Returns a cluster-scoped object with the dependents that the caller may read.
+    ShowClusterObjectTree(plural, name): GET "/hearth/v1/tree/{plural}/{name}"
+        { access: Permission("get the object"), returns: ObjectWithDependents }
+
+    /// Returns a namespaced object with the dependents that the caller may read.
+    ShowObjectTree(plural, namespace, name): GET "/hearth/v1/tree/{plural}/{namespace}/{name}"
+        { access: Permission("get the object"), returns: ObjectWithDependents }
 
     /// Reports the CPU time and memory of each running container. Clients calculate the CPU load from two responses.
     ListContainerUsage: GET "/hearth/v1/usage"

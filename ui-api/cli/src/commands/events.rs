@@ -1,6 +1,7 @@
 //! `hearth events`: the events of an object and its dependents, or of a namespace.
 
 use clap::Args;
+use futures::future::try_join_all;
 use hearth_kinds::core::Event;
 use hearth_meta::Timestamp;
 use hearth_meta::text::Coded;
@@ -184,9 +185,21 @@ pub(super) async fn list_recent(
 ) -> Result<Vec<ApiObject>, ClientError> {
     let objects: Vec<Target> = tree.objects().into_iter().filter_map(ApiObject::target).collect();
     let namespace = tree.object.metadata.namespace.as_deref().unwrap_or(CLUSTER_EVENTS_NAMESPACE);
-    let listing = client.list(&format!("/api/v1/namespaces/{}/events", encode(namespace)), JSON).await?;
-    let mut events = select(&listing, |event| objects.iter().any(|member| is_about(event, member)));
+    let requests = objects.iter().map(|member| async move {
+        let selector = format!("involvedObject.kind={},involvedObject.name={}", member.kind.kind, member.name);
+        let path = format!("/api/v1/namespaces/{}/events?fieldSelector={}", encode(namespace), encode(&selector));
+        // A support bundle ignores the selector.
+        client.list(&path, JSON).await.map(|listing| select(&listing, |event| is_about(event, member)))
+    });
+    let mut events = Vec::from_iter(try_join_all(requests).await?.into_iter().flatten());
+    events.sort_by_cached_key(position_of);
     Ok(events.split_off(events.len().saturating_sub(limit)))
+}
+
+/// The order in which the server lists events. The version is the time in microseconds, and the name ends with a serial number.
+fn position_of(event: &ApiObject) -> (String, u64, Option<u64>) {
+    let serial = event.name().rsplit('.').next().and_then(|suffix| u64::from_str_radix(suffix, 16).ok());
+    (last_timestamp(&parse_event(event)), event.resource_version(), serial)
 }
 
 /// The same as a table.

@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 
 use futures::future::try_join_all;
+use hearth_api::endpoints::diagnose::{ShowClusterObjectTree, ShowObjectTree};
 use hearth_meta::Summary;
 use serde_json::Value;
 
@@ -18,10 +19,44 @@ pub(crate) struct ObjectTree {
     pub(crate) dependents: Vec<ObjectTree>,
 }
 
-/// Reads the dependents of an object.
+/// Reads an object again, with its dependents.
 pub(crate) async fn load_tree(client: &Client, object: ApiObject) -> Result<ObjectTree, ClientError> {
-    let namespace = object.metadata.namespace.as_deref();
-    // Dependents are in the namespace of their owner; those of a cluster-scoped owner can be in any.
+    let (object, mut dependents) = match request_tree(client, &object).await? {
+        Some(found) => found,
+        None => {
+            let candidates = list_candidates(client, object.metadata.namespace.as_deref()).await?;
+            (object, candidates)
+        }
+    };
+    dependents.sort_by_cached_key(|item| (kinds().iter().position(|kind| kind.kind == item.kind), item.key()));
+    let mut owned: HashMap<String, Vec<ApiObject>> = HashMap::new();
+    for item in dependents {
+        item.owners().for_each(|owner| owned.entry(owner.to_owned()).or_default().push(item.clone()));
+    }
+    Ok(ObjectTree::build(object, &mut owned))
+}
+
+/// `None` if the endpoint is missing, as in a support bundle and in `hearth test`, or if the object was just deleted.
+async fn request_tree(
+    client: &Client,
+    object: &ApiObject,
+) -> Result<Option<(ApiObject, Vec<ApiObject>)>, ClientError> {
+    let Some(target) = object.target() else { return Ok(None) };
+    let (plural, name) = (target.kind.plural.to_owned(), target.name.clone());
+    let response = match target.namespace.clone() {
+        Some(namespace) => client.call_raw(ShowObjectTree { plural, namespace, name }).await,
+        None => client.call_raw(ShowClusterObjectTree { plural, name }).await,
+    };
+    let mut json = match response {
+        Err(error) if error.is_not_found() => return Ok(None),
+        response => response?.json,
+    };
+    let dependents = json["dependents"].as_array_mut().map(std::mem::take).unwrap_or_default();
+    Ok(Some((json["object"].take().into(), dependents.into_iter().map(ApiObject::from).collect())))
+}
+
+/// Dependents are in the namespace of their owner; those of a cluster-scoped owner can be in any.
+async fn list_candidates(client: &Client, namespace: Option<&str>) -> Result<Vec<ApiObject>, ClientError> {
     let listings = kinds().iter().filter(|kind| kind.kind != "Event").map(|kind| async move {
         match client.list(&collection(kind, namespace), JSON).await {
             // Kinds that the user may not read are omitted.
@@ -29,11 +64,7 @@ pub(crate) async fn load_tree(client: &Client, object: ApiObject) -> Result<Obje
             listed => listed,
         }
     });
-    let mut owned: HashMap<String, Vec<ApiObject>> = HashMap::new();
-    for item in try_join_all(listings).await?.iter().flat_map(ApiObject::items) {
-        item.owners().for_each(|owner| owned.entry(owner.to_owned()).or_default().push(item.clone()));
-    }
-    Ok(ObjectTree::build(object, &mut owned))
+    Ok(try_join_all(listings).await?.iter().flat_map(ApiObject::items).collect())
 }
 
 impl ObjectTree {

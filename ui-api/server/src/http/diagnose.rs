@@ -15,6 +15,7 @@ mod monitoring;
 pub(super) mod overview;
 mod resync;
 pub(super) mod support;
+mod tree;
 mod usage;
 mod usage_history;
 
@@ -28,6 +29,8 @@ pub(super) fn routes() -> Router<ServerAuthorizer> {
         .endpoint::<diagnose::ListHistory, _>(history::of_all_objects)
         .endpoint::<diagnose::ListClusterObjectHistory, _>(history::of_cluster_object)
         .endpoint::<diagnose::ListObjectHistory, _>(history::of_namespaced_object)
+        .endpoint::<diagnose::ShowClusterObjectTree, _>(tree::of_cluster_object)
+        .endpoint::<diagnose::ShowObjectTree, _>(tree::of_namespaced_object)
         .endpoint::<diagnose::ListContainerUsage, _>(usage::list)
         .endpoint::<diagnose::ShowMachineUsage, _>(usage_history::show_machine)
         .endpoint::<diagnose::ListAppUsage, _>(usage_history::list_apps)

@@ -6,9 +6,9 @@ use std::time::Duration;
 use axum::http::{Method, StatusCode};
 use hearth_engine::ManualClock;
 use hearth_meta::Timestamp;
-use serde_json::json;
+use serde_json::{Value, json};
 
-use super::test_server::{APPS, TestServer, app};
+use super::test_server::{APPS, TestServer, app, ok};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn diff_reports_changes_without_writing() {
@@ -85,6 +85,31 @@ async fn member_reads_no_history_of_earlier_namesake() {
         all.body["items"].as_array().unwrap().iter().filter(|it| it["object"]["name"] == "diary").count(),
         1
     );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn tree_has_only_dependents_that_caller_may_read() {
+    let server = TestServer::start().await;
+    server.create_app("other").await;
+    let mut owner = server.create_app("photos").await;
+    let mut secret = json!({ "apiVersion": "v1", "kind": "Secret", "stringData": { "word": "hunter2" } });
+    for (path, object) in [(APPS, &mut app("album")), ("/api/v1/namespaces/household/secrets", &mut secret)] {
+        let (name, uid) = (&owner["metadata"]["name"], &owner["metadata"]["uid"]);
+        let reference = json!({ "apiVersion": "hearth.dev/v1", "kind": "App", "name": name, "uid": uid });
+        object["metadata"] = json!({ "name": "album", "ownerReferences": [reference] });
+        owner = ok(server.post(path, object).await);
+    }
+    let path = "/hearth/v1/tree/apps/household/photos";
+    let kinds = |tree: &Value| json!(Vec::from_iter(tree["dependents"].as_array().unwrap().iter().map(|it| &it["kind"])));
+    let tree = ok(server.get(path).await);
+    assert_eq!((&tree["object"]["metadata"]["name"], kinds(&tree)), (&json!("photos"), json!(["App", "Secret"])));
+    assert_eq!(tree["dependents"][1], ok(server.get("/api/v1/namespaces/household/secrets/album").await));
+    let viewer = server.create_user("ben", "Viewer", &["household"]).await;
+    assert_eq!(kinds(&ok(viewer.get(path).await)), json!(["App"]));
+    server.create_namespace("anna").await;
+    let stranger = server.create_user("anna", "Member", &["anna"]).await;
+    assert_eq!(stranger.get(path).await.code, StatusCode::FORBIDDEN);
+    assert_eq!(server.get("/hearth/v1/tree/apps/household/nobody").await.code, StatusCode::NOT_FOUND);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -155,6 +155,7 @@ fn own_tries(kind: &Kind, namespace: &str, name: &str, whole: &Value) -> Vec<Try
     let mut tries = Vec::new();
     let beside = if kind.namespaced { format!("{namespace}/{name}") } else { name.to_owned() };
     tries.push(one(Method::GET, format!("/hearth/v1/history/{}/{beside}", kind.plural)));
+    tries.push(one(Method::GET, format!("/hearth/v1/tree/{}/{beside}", kind.plural)));
     for answer in ["PutBack", "Keep"] {
         let body = json!({ "decision": answer, "driftId": "x", "dryRun": true });
         tries.push(with(Method::POST, format!("/hearth/v1/drift/{}/{beside}", kind.plural), JSON, &body));
