@@ -123,6 +123,10 @@ pub const DELETED_OBJECTS: &str = "hearth.dev/deleted-objects";
 /// Annotation: `true` if a file used to manage the object, so that its restrictions still become [`OVERRIDES`]. Only the
 /// store writes it.
 pub const FORMERLY_DECLARED: &str = "hearth.dev/formerly-declared";
+
+/// Annotation on the BackupTarget from which a server was restored: the name that the backed-up server had for the same
+/// repository. A manifest with that name declares this target.
+pub const FORMER_NAME: &str = "hearth.dev/former-name";
 /// Annotation on a User that the setup page created.
 pub const CREATED_BY_SETUP: &str = "hearth.dev/created-by-setup";
 /// Annotation: requests a reconcile now. Any new value triggers it.

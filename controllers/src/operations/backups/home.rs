@@ -20,7 +20,7 @@ use hearth_kinds::{
     App, BackupTarget, Container, DatabaseServer, Disk, Folder, GitSource, HomeNetwork, Image, Restore,
     SYSTEM, Share, Token, User, Volume,
 };
-use hearth_meta::labels::{DELETED_OBJECTS, OWNER_UID, RECONCILE_REQUESTED_AT};
+use hearth_meta::labels::{DELETED_OBJECTS, FORMER_NAME, OWNER_UID, RECONCILE_REQUESTED_AT};
 use hearth_meta::overrides::{DeletedObject, read_list};
 use hearth_meta::{Reason, Summary, Text, text};
 
@@ -289,6 +289,10 @@ pub(super) async fn annotate_system(
     if read_system(store, name) == value {
         return Ok(());
     }
+    annotate(store, &Key::of::<Namespace>("", SYSTEM), name, value).await
+}
+
+async fn annotate(store: &Store, key: &Key, name: &'static str, value: Option<String>) -> Result<(), WriteError> {
     let change = move |old: &Object| {
         let mut new = old.clone();
         let annotations = new.metadata.annotations.get_or_insert_default();
@@ -296,7 +300,7 @@ pub(super) async fn annotate_system(
         annotations.extend(value.clone().map(|value| (name.to_owned(), value)));
         Ok(new)
     };
-    store.update(&Key::of::<Namespace>("", SYSTEM), &write_options(), change).await.map(drop)
+    store.update(key, &write_options(), change).await.map(drop)
 }
 
 fn list_restored_disks(store: &Store) -> BTreeSet<String> {
@@ -335,6 +339,10 @@ fn is_target_of(object: &Object, repository: Option<&str>) -> bool {
 
 /// A target that was added only for the restore gets the schedule of the one in the backup.
 async fn take_over_target(store: &Store, saved: &Object, own: &BackupTarget) -> Result<(), WriteError> {
+    let (key, former) = (Object::from_typed(own).key(), saved.annotation(FORMER_NAME).unwrap_or(saved.name()));
+    if key.name != former {
+        annotate(store, &key, FORMER_NAME, Some(former.to_owned())).await?;
+    }
     let Some(mut spec) =
         saved.typed::<BackupTarget>().ok().map(|saved| saved.spec).filter(|_| own.spec.suspend)
     else {

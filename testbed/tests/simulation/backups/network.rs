@@ -178,20 +178,24 @@ fn long_new_machine_restores_from_a_nas_of_another_name() {
         .iter()
         .for_each(|service| new.machine.write_on_start(&ledger::image(service, OLD), "starts", "1"));
     new.start();
-    let mut place = target_on("nas", "restored");
+    let mut place = target_on("rescue", "restored");
     place["spec"]["existing"] = true.into();
     new.apply(&place);
     new.apply(&disk("restored"));
     wait_until(&mut new, "the mount", |it| status(it, "Disk", "/restored")["mountPoint"].is_string());
     wait_until(&mut new, "the question", |it| {
-        status(it, "BackupTarget", "/nas")["reason"] == "BackupKeyRequired"
+        status(it, "BackupTarget", "/rescue")["reason"] == "BackupKeyRequired"
     });
-    let (_, target) = find_target(&new.store(), "nas").unwrap();
+    let (_, target) = find_target(&new.store(), "rescue").unwrap();
     new.block_on(new.machine.connect(&target, Some(&secret))).unwrap();
-    succeed(&mut new, &restore("move", json!({ "item": "home" })));
+    let mut request = restore("move", json!({ "item": "home" }));
+    request["spec"]["target"] = "rescue".into();
+    succeed(&mut new, &request);
     wait_until_ready(&mut new, "ledger");
     assert_eq!(read_state(&new, "ledger"), ("saved".into(), OLD));
     assert_eq!(status(&new, "Folder", "photos")["storage"], "restored");
+    let target = new.store().get(&key("BackupTarget", "/rescue")).unwrap();
+    assert_eq!(target.annotation(hearth_meta::labels::FORMER_NAME), Some("nas"));
     assert!(new.store().get(&key("Disk", "/attic")).is_none());
 
     new.apply(&cluster_object("Disk", "other", &json!({ "nfs": { "server": SERVER, "path": "/other" } })));

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hearth_engine::{Key, Store};
-use hearth_kinds::HOUSEHOLD;
+use hearth_engine::{Key, Query, Store};
+use hearth_kinds::{BackupTarget, HOUSEHOLD};
 use hearth_meta::name::{check_dns_label, check_dns_subdomain};
 use hearth_meta::problem::nearest;
 use hearth_meta::{KindInfo, Problem, Scope, labels};
@@ -95,6 +95,7 @@ fn parse_files(loaded: Loaded, store: &Store) -> Declarations {
             Err(found) => problems.extend(found.into_iter().map(|problem| manifest.locate(problem))),
         }
     }
+    rename_restored_targets(&mut objects, store);
     let unreadable_files: BTreeSet<String> =
         problems.iter().map(|problem| problem.file.clone().unwrap_or_default()).collect();
     let invalid = |problem| ManifestProblem { problem, object: None, reason: "ManifestInvalid" };
@@ -112,6 +113,27 @@ fn parse_files(loaded: Loaded, store: &Store) -> Declarations {
         format!("correct {files} first")
     });
     declarations
+}
+
+/// A disaster recovery adds its target before the target's name on the old server is known. Applying a file with that name
+/// would create a second target for the same repository, which has no key.
+fn rename_restored_targets(objects: &mut BTreeMap<Key, Vec<DeclaredObject>>, store: &Store) {
+    for target in store.list(&Query::of::<BackupTarget>()).items {
+        let Some(name) = target.annotation(labels::FORMER_NAME) else { continue };
+        let former = Key::of::<BackupTarget>("", name);
+        if store.get(&former).is_some() || objects.contains_key(&target.key()) {
+            continue;
+        }
+        let Some(mut declared) = objects.remove(&former) else { continue };
+        for object in &mut declared {
+            object.key = target.key();
+            object.value["metadata"]["name"] = target.name().into();
+            if let Some(Value::Object(annotations)) = object.value.pointer_mut("/metadata/annotations") {
+                annotations.insert(labels::FORMER_NAME.to_owned(), name.into());
+            }
+        }
+        objects.insert(target.key(), declared);
+    }
 }
 
 /// Objects that are declared more than once are not applied: only a user knows which version is right.
