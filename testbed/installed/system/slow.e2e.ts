@@ -130,5 +130,5 @@ async function expectMemoryNamed(server: Box): Promise<void> {
     expect(why).toContain('memory limit of 32Mi');
   });
   expect(await server.run('hearth get events -A')).not.toContain('code 0');
-  await eventually(async () => expect(await server.run('hearth doctor || true')).toMatch(/! objects .*app\/hog/));
+  await eventually(async () => expect(await server.run('hearth doctor || true')).toMatch(/! (issue|crashes) .*hog/));
 }

@@ -136,9 +136,18 @@ pub struct Issue {
     /// The HealthIssue that is created once a root cause persists. Only for callers who may read it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record: Option<IssueRecord>,
+    /// The GitSources whose declarations are not in effect because of this issue.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub git_sources: Vec<String>,
 }
 
 impl Issue {
+    /// Whether the object is the issue's cause, or is affected by it.
+    pub fn involves(&self, object: &ObjectRef) -> bool {
+        self.cause.as_ref().is_some_and(|cause| cause.object == *object)
+            || self.affected.iter().any(|subject| subject.object == *object)
+    }
+
     pub fn is_snoozed(&self) -> bool {
         self.record.as_ref().is_some_and(|record| record.snoozed_until.is_some())
     }

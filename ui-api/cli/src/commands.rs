@@ -80,6 +80,7 @@ mod test;
 mod token;
 mod top;
 mod tree;
+mod unready;
 mod upgrade;
 mod user;
 mod validate;

@@ -10,3 +10,4 @@ pub mod overview;
 pub(crate) mod report;
 pub(crate) mod restore_checklist;
 pub mod support;
+pub mod verdict;

@@ -105,7 +105,7 @@ fn warns_early_and_shows_what_is_large() {
     }
 
     let status = hearth(&data_dir, &["status"]);
-    assert!(status.contains("low disk space"), "{status}");
+    assert!(status.contains("running out of space"), "{status}");
     let usage: Value = serde_json::from_str(&hearth(&data_dir, &["disk", "-o", "json"])).unwrap();
     let names: Vec<_> = usage["items"].as_array().unwrap().iter().map(|item| &item["name"]).collect();
     assert_eq!(

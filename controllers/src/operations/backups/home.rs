@@ -292,7 +292,12 @@ pub(super) async fn annotate_system(
     annotate(store, &Key::of::<Namespace>("", SYSTEM), name, value).await
 }
 
-async fn annotate(store: &Store, key: &Key, name: &'static str, value: Option<String>) -> Result<(), WriteError> {
+async fn annotate(
+    store: &Store,
+    key: &Key,
+    name: &'static str,
+    value: Option<String>,
+) -> Result<(), WriteError> {
     let change = move |old: &Object| {
         let mut new = old.clone();
         let annotations = new.metadata.annotations.get_or_insert_default();
@@ -339,7 +344,8 @@ fn is_target_of(object: &Object, repository: Option<&str>) -> bool {
 
 /// A target that was added only for the restore gets the schedule of the one in the backup.
 async fn take_over_target(store: &Store, saved: &Object, own: &BackupTarget) -> Result<(), WriteError> {
-    let (key, former) = (Object::from_typed(own).key(), saved.annotation(FORMER_NAME).unwrap_or(saved.name()));
+    let (key, former) =
+        (Object::from_typed(own).key(), saved.annotation(FORMER_NAME).unwrap_or(saved.name()));
     if key.name != former {
         annotate(store, &key, FORMER_NAME, Some(former.to_owned())).await?;
     }

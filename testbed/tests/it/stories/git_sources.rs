@@ -7,7 +7,7 @@ use hearth_backends::git::GitError;
 use hearth_cli::exit::Exit;
 use hearth_engine::Query;
 use hearth_engine::store::{EventQuery, HistoryQuery};
-use hearth_fake::{Machine, SAMPLE_REPOSITORY as URL};
+use hearth_fake::{Behaviour, Machine, SAMPLE_REPOSITORY as URL};
 use hearth_kinds::HealthIssue;
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};
@@ -99,6 +99,53 @@ fn adoption_restarts_nothing_and_disconnect_keeps_all() {
         connect(server, &[&secret("other", "1")]).await;
         assert!(server.find("Secret", "door").is_some());
         assert_eq!(server.container_id("notes-web").await, container);
+    });
+}
+
+#[test]
+fn git_status_fails_after_update_was_rolled_back() {
+    on_fake(async |server: &TestServer| {
+        let page = |image: &str| {
+            app(
+                "page",
+                &json!({ "web": { "image": image, "expose": ["8080"], "volumes": ["./data:/data"] } }),
+            )
+        };
+        connect(server, &[&page("web:1")]).await;
+        server.wait_until_ready("page").await;
+        assert!(server.cli(&["git", "status"]).await.contains("Ready"));
+        machine(server).set_behaviour("web:2", Behaviour::Exits { after: Duration::ZERO, code: 1 });
+        apply_commit(server, &[&page("web:2")]).await;
+        let is_held = async || {
+            server.advance_clock(Duration::from_secs(5));
+            (server.get("App", "page")["status"]["update"]["phase"] == "RolledBack").then_some(())
+        };
+        server.wait_for("the update is rolled back", is_held).await;
+        let output = server.try_cli(&["git", "status"]).await;
+        assert_eq!(output.exit, Exit::Unhealthy, "{output:?}");
+        assert!(output.stdout.contains("was rolled back") && !output.stdout.contains("Ready"), "{output:?}");
+
+        apply_commit(server, &[&page("web:1")]).await;
+        let is_clear = async || (server.try_cli(&["git", "status"]).await.exit == Exit::Done).then_some(());
+        server.wait_for("the reverted commit is in effect", is_clear).await;
+    });
+}
+
+#[test]
+fn restored_target_is_declared_by_its_former_name() {
+    on_fake(async |server: &TestServer| {
+        let spec = json!({ "folder": "/mnt/backups", "suspend": true });
+        let mut restored = object("BackupTarget", "restored", spec.clone());
+        restored["metadata"]["annotations"] = json!({ hearth_meta::labels::FORMER_NAME: "usb" });
+        server.apply(&restored).await;
+        let usb = object("BackupTarget", "usb", spec);
+        push_to(server, URL, &[&usb]);
+        server.try_cli(&["git", "connect", URL]).await;
+        server.cli(&["git", "adopt", "--yes"]).await;
+        apply_commit(server, &[&usb, &secret("door", "1")]).await;
+        assert!(server.find("BackupTarget", "/usb").is_none());
+        let target = server.find("BackupTarget", "/restored").unwrap();
+        assert!(target.annotation("hearth.dev/git-source") == Some("homelab") && !target.is_terminating());
     });
 }
 

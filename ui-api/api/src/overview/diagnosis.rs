@@ -47,6 +47,8 @@ pub enum Diagnosis {
     ReplacedFilesKept,
     /// An app's database was rolled back or restored, and does not list newer files. The parameter `path` says where they are.
     FilesUnlisted,
+    /// A GitSource is suspended and has applied no commit on this server, as after a disaster recovery.
+    GitSuspended,
     /// A check of the machine found the issue. The parameter `check` names the check.
     CheckFailed,
     /// A joined machine is unreachable, so its state and the state of its apps are unknown. The parameters
@@ -79,6 +81,7 @@ impl Diagnosis {
             | Self::ReplacedFilesKept
             | Self::FilesUnlisted
             | Self::PortsUndecided
+            | Self::GitSuspended
             | Self::ApprovalOnMachine => false,
             Self::DockerUnavailable
             | Self::ProxyDown
@@ -97,6 +100,20 @@ impl Diagnosis {
                 matches!(reason, Reason::ObserveOnly | Reason::DiskFull) || self.is_about_agent()
             }
         }
+    }
+
+    /// Whether the affected objects do not run as declared. Other issues are about backups, disks and leftover data.
+    pub fn is_deviation(self) -> bool {
+        !matches!(
+            self,
+            Self::CheckFailed
+                | Self::PortsUndecided
+                | Self::FilesLeftBehind
+                | Self::ReplacedDataKept
+                | Self::ReplacedFilesKept
+                | Self::FilesUnlisted
+                | Self::NewerDataFound
+        )
     }
 
     pub fn is_about_agent(self) -> bool {

@@ -21,6 +21,15 @@ pub(super) async fn find(
     client: &Client,
     out: &Output,
 ) -> Result<Vec<String>, ClientError> {
+    Ok(find_with_issues(tree, client, out).await?.0)
+}
+
+/// Also returns the server's issues that involve the root although it runs as declared.
+pub(super) async fn find_with_issues(
+    tree: &ObjectTree,
+    client: &Client,
+    out: &Output,
+) -> Result<(Vec<String>, Vec<Issue>), ClientError> {
     let (root, members) = (tree.object.key().reference(), tree.objects());
     let mut found = describe_app(&tree.object);
     let origin = super::overrides::describe_origin(&tree.object.metadata).unwrap_or_default();
@@ -32,9 +41,11 @@ pub(super) async fn find(
         response => response?.parse().map_err(|_| found.push(UNREADABLE.to_owned())).ok(),
     };
     let (issues, unapplied) = overview.map(|it| (it.issues, it.unapplied)).unwrap_or_default();
+    let (issues, mut others): (Vec<_>, Vec<_>) = issues.into_iter().partition(|it| it.reason.is_deviation());
+    others.retain(|issue| issue.involves(&root));
     found.extend(unapplied.iter().filter(|entry| entry.objects.contains(&root)).map(describe_unapplied));
     if tree.object.current_summary() != Some(Summary::Ready) {
-        return Ok(found);
+        return Ok((found, others));
     }
     let unready = Vec::from_iter(members.into_iter().filter(|member| is_unready(member)));
     found.extend(unready.iter().filter_map(|it| Some(strip_colors(&summary_line(&it.target()?, it, out)))));
@@ -49,7 +60,7 @@ pub(super) async fn find(
         let texts = [issue.title.as_str(), issue.message.as_str()];
         Vec::from_iter(texts.into_iter().filter(|text| !text.is_empty())).join(": ")
     }));
-    Ok(found)
+    Ok((found, others))
 }
 
 const UNREADABLE: &str =
@@ -107,16 +118,8 @@ fn describe_unapplied(entry: &Unapplied) -> String {
 fn concerns(issue: &Issue, object: &ObjectRef) -> bool {
     let is_affected = issue.affected.iter().any(|subject| subject.object == *object);
     match issue.reason {
-        // `describe_app` reports held updates. The other issues are about backups, disks and leftover data.
-        Diagnosis::UpdateRolledBack
-        | Diagnosis::UpdateBlocked
-        | Diagnosis::CheckFailed
-        | Diagnosis::PortsUndecided
-        | Diagnosis::FilesLeftBehind
-        | Diagnosis::ReplacedDataKept
-        | Diagnosis::ReplacedFilesKept
-        | Diagnosis::FilesUnlisted
-        | Diagnosis::NewerDataFound => false,
+        // `describe_app` reports held updates.
+        Diagnosis::UpdateRolledBack | Diagnosis::UpdateBlocked => false,
         Diagnosis::ServerPaused | Diagnosis::Status(Reason::ObserveOnly) => true,
         Diagnosis::NamespacePaused => issue.params.get("namespace") == object.namespace.as_ref(),
         _ => is_affected,

@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use clap::Args;
 use hearth_api::VERSION;
-use hearth_api::doctor::{Check, CheckStatus, Report};
+use hearth_api::doctor::{Check, CheckStatus, Report, Verdict};
 use hearth_api::endpoints::diagnose::{ConfirmTime, RunDoctor};
 use hearth_meta::text::ErrorText;
 use hearth_server::config::{IS_RELAY, ServeOptions};
@@ -14,8 +14,8 @@ use hearth_server::installation::Installation;
 use serde_json::json;
 
 use super::json_flag::OutputFormat;
+use crate::client::ConnectionOptions;
 use crate::client::kubeconfig::HAS_JOINED;
-use crate::client::{ConnectionOptions, RawResponse};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, Style, display_width, paint};
 
@@ -42,38 +42,23 @@ pub(super) struct Doctor {
 }
 
 pub(super) async fn run(args: Doctor, connection: &ConnectionOptions<'_>, out: &Output) -> Outcome {
-    let checks = match &args.data_dir {
-        Some(data_dir) => check_without_server(&args, data_dir).await?,
+    let (checks, verdict) = match &args.data_dir {
+        Some(data_dir) => (check_without_server(&args, data_dir).await?, None),
         None => check_server(&args, connection).await?,
     };
+    let report = Report { verdict, ..checks.into() };
     match args.output {
-        Some(OutputFormat::Json) => out.json(&json!(Report::from(checks.clone()))),
+        Some(OutputFormat::Json) => out.json(&json!(report)),
         None => {
-            let shown = Vec::from_iter(checks.iter().filter(|check| !is_repeated(check, &checks)).cloned());
+            // The controllers are internal. They only matter to users if they fail and no issue says why.
+            let shown =
+                report.checks.iter().filter(|check| check.name != "controllers" || check.is_finding());
+            let shown = Vec::from_iter(shown.cloned());
             lines(&shown, out).iter().for_each(|line| out.line(line));
-            out.note(&totals(&shown));
+            out.note(&report.verdict.as_ref().map_or_else(|| totals(&shown), |verdict| verdict.text.clone()));
         }
     }
-    let failed = checks.iter().any(|check| check.status == CheckStatus::Failure);
-    Ok(if failed { Exit::Differs } else { Exit::Done })
-}
-
-/// Whether another check names the same cause.
-fn is_repeated(check: &Check, all: &[Check]) -> bool {
-    let better: &[&str] = match (check.name.as_str(), check.subject.as_str()) {
-        _ if check.status != CheckStatus::Warning => &[],
-        // It quotes the last error of each controller, which is the message of an object.
-        ("controllers", _) => &["objects"],
-        ("issue", "docker-unavailable") => &["docker"],
-        ("issue", "proxy-down") => &["proxy", "edge"],
-        ("issue", "names-unavailable") => &["names"],
-        ("issue", "agent-unavailable") => &["agent"],
-        ("issue", "disk-full") => &["disk"],
-        _ => &[],
-    };
-    all.iter().any(|other| {
-        other.status != CheckStatus::Ok && other.node == check.node && better.contains(&other.name.as_str())
-    })
+    Ok(if report.is_healthy { Exit::Done } else { Exit::Differs })
 }
 
 /// A joined machine has no store and no certificates, so it must get no advice to restore them.
@@ -110,7 +95,10 @@ async fn check_offline(args: &Doctor) -> Result<Vec<Check>, Failure> {
     Ok(check_data_dir(&config).await)
 }
 
-async fn check_server(args: &Doctor, connection: &ConnectionOptions<'_>) -> Result<Vec<Check>, Failure> {
+async fn check_server(
+    args: &Doctor,
+    connection: &ConnectionOptions<'_>,
+) -> Result<(Vec<Check>, Option<Verdict>), Failure> {
     let suggest_offline = |failure: Failure| match failure.exit {
         Exit::Unreachable if failure.message != HAS_JOINED && failure.message != IS_RELAY => {
             let check = Installation::of_machine().check_command();
@@ -124,13 +112,14 @@ async fn check_server(args: &Doctor, connection: &ConnectionOptions<'_>) -> Resu
         client.call_raw(ConfirmTime {}).await?;
     }
     if connection.from.is_some() {
-        return checks(&client.call_raw(RunDoctor {}).await?);
+        let report = client.call(RunDoctor {}).await?;
+        return Ok((report.checks, report.verdict));
     }
     let start = Instant::now();
     client.get("/version").await?;
     let milliseconds = start.elapsed().as_millis() + 1;
-    let response = client.call_raw(RunDoctor {}).await?;
-    let version = response.json["version"].as_str().unwrap_or("(unknown version)");
+    let report = client.call(RunDoctor {}).await?;
+    let version = report.version.as_deref().unwrap_or("(unknown version)");
     let message = format!("hearth {version} at {} responded in {milliseconds} ms", client.address());
     let server = if version == VERSION {
         Check::ok("server", message.into_text())
@@ -142,23 +131,31 @@ async fn check_server(args: &Doctor, connection: &ConnectionOptions<'_>) -> Resu
             next.into_text(),
         )
     };
-    Ok(std::iter::once(server).chain(checks(&response)?).collect())
+    Ok((std::iter::once(server).chain(report.checks).collect(), report.verdict))
 }
 
-pub(super) fn checks(response: &RawResponse<Report>) -> Result<Vec<Check>, Failure> {
-    serde_json::from_value(response.json["checks"].clone())
-        .map_err(|error| Failure::new(Exit::Bug, format!("cannot read the server's response: {error}")))
+/// The word that users know for a check. `-o json` has the check's name, which scripts rely on.
+fn label(check: &Check) -> &str {
+    match check.name.as_str() {
+        "store" | "copies" => "database",
+        "edge" => "network",
+        "names" => "hostnames",
+        "reach" => "access",
+        "controllers" => "auto-repair",
+        "question" => "cleanup",
+        name => name,
+    }
 }
 
 /// One line per check, failures first, each followed by its fix.
 pub(super) fn lines(checks: &[Check], out: &Output) -> Vec<String> {
-    let widest = checks.iter().map(|check| display_width(&check.name)).max().unwrap_or(0);
+    let widest = checks.iter().map(|check| display_width(label(check))).max().unwrap_or(0);
     let mut sorted: Vec<&Check> = checks.iter().collect();
     sorted.sort_by_key(|check| std::cmp::Reverse(check.status));
     let margin = " ".repeat(widest + 4);
     let format_check = |check: &&Check| {
-        let blank = " ".repeat(widest - display_width(&check.name));
-        let first = format!("{} {}{blank}  ", sign(check.status, out), check.name);
+        let blank = " ".repeat(widest - display_width(label(check)));
+        let first = format!("{} {}{blank}  ", sign(check.status, out), label(check));
         let mut message = out.wrap(&check.message, widest + 4).into_iter();
         let mut lines = vec![format!("{first}{}", message.next().unwrap_or_default())];
         lines.extend(message.map(|line| format!("{margin}{line}")));
@@ -173,7 +170,7 @@ pub(super) fn lines(checks: &[Check], out: &Output) -> Vec<String> {
     sorted.iter().flat_map(format_check).collect()
 }
 
-fn sign(status: CheckStatus, out: &Output) -> String {
+pub(super) fn sign(status: CheckStatus, out: &Output) -> String {
     match status {
         CheckStatus::Ok => paint(Style::Success, out.symbol("✓")),
         CheckStatus::Warning => paint(Style::Pending, "!"),

@@ -186,8 +186,10 @@ pub(super) async fn list_recent(
     let objects: Vec<Target> = tree.objects().into_iter().filter_map(ApiObject::target).collect();
     let namespace = tree.object.metadata.namespace.as_deref().unwrap_or(CLUSTER_EVENTS_NAMESPACE);
     let requests = objects.iter().map(|member| async move {
-        let selector = format!("involvedObject.kind={},involvedObject.name={}", member.kind.kind, member.name);
-        let path = format!("/api/v1/namespaces/{}/events?fieldSelector={}", encode(namespace), encode(&selector));
+        let selector =
+            format!("involvedObject.kind={},involvedObject.name={}", member.kind.kind, member.name);
+        let path =
+            format!("/api/v1/namespaces/{}/events?fieldSelector={}", encode(namespace), encode(&selector));
         // A support bundle ignores the selector.
         client.list(&path, JSON).await.map(|listing| select(&listing, |event| is_about(event, member)))
     });

@@ -3,25 +3,27 @@
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
-use hearth_api::endpoints::diagnose::{ListJobs, ShowOverview};
+use hearth_api::doctor::{Check, Report, Verdict};
+use hearth_api::endpoints::diagnose::{ListJobs, RunDoctor, ShowOverview};
 use hearth_api::jobs::{JobState, ScheduledJob};
-use hearth_api::overview::{Issue, Severity};
+use hearth_api::overview::{Issue, IssueRecord, Overview};
 use hearth_kinds::HealthIssue;
-use hearth_kinds::health_issue::{self, Blocked};
+use hearth_kinds::health_issue::Blocked;
 use hearth_meta::Timestamp;
 use hearth_meta::duration;
 use serde_json::json;
 
+use super::doctor;
 use super::why::name_of;
 use crate::client::Client;
 use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
 use crate::output::table::{Table, age};
-use crate::output::{Output, Style, paint};
 use crate::resource::{Target, find_kind};
 
 /// List health issues, what they affect and how to fix them.
 ///
-/// Exits with code 1 if any issue is not snoozed.
+/// Also lists the warnings of `hearth doctor`. Exits with code 1 if any issue is not snoozed.
 #[derive(Debug, Args)]
 #[command(
     args_conflicts_with_subcommands = true,
@@ -79,16 +81,18 @@ pub(super) async fn run(args: Health, client: &Client, out: &Output) -> Outcome 
 }
 
 async fn list(with_resolved: bool, client: &Client, out: &Output) -> Outcome {
-    let issues = client.call(ShowOverview {}).await?.issues;
-    out.answer(json!({ "items": issues }));
-    if issues.is_empty() {
-        out.line(&paint(Style::Success, &format!("{} no issues", out.symbol("✓"))));
+    let answer = ServerHealth::load(client).await?;
+    let (issues, findings) = (&answer.overview.issues, answer.findings());
+    out.answer(json!({ "items": issues, "findings": findings, "verdict": answer.verdict }));
+    answer.print_verdict(out);
+    for issue in issues {
+        print_issue(issue, out);
+        if let Some(record) = &issue.record {
+            let line = format!("Issue: {}", describe_record(record, client.now()));
+            out.wrap(&line, 2).iter().for_each(|line| out.line(&format!("  {line}")));
+        }
     }
-    for (index, issue) in issues.iter().enumerate() {
-        out.line(&format!("{}{}", if index > 0 { "\n" } else { "" }, headline(issue, out)));
-        let lines = details(issue, client.now()).into_iter().flat_map(|text| out.wrap(&text, 2));
-        lines.for_each(|line| out.line(&format!("  {line}")));
-    }
+    print_findings(&findings, out);
     if with_resolved {
         let items: Vec<HealthIssue> = client.list_as().await?;
         let is_solved =
@@ -137,16 +141,64 @@ fn job_cells(job: &ScheduledJob, now: Timestamp) -> Vec<String> {
     vec![format!("{:?}", job.kind), subject, state, last, next]
 }
 
-fn headline(issue: &Issue, out: &Output) -> String {
-    let is_bad = match &issue.record {
-        Some(record) => record.severity >= health_issue::Severity::Error,
-        None => issue.severity == Severity::Failed,
-    };
-    let sign = if is_bad { paint(Style::Error, out.symbol("✗")) } else { paint(Style::Pending, "!") };
-    format!("{sign} {}", issue.title)
+/// The server's issues, checks and verdict. Commands show these, and calculate no health of their own.
+pub(super) struct ServerHealth {
+    pub(super) overview: Overview,
+    /// `None` if the caller may not run the checks.
+    pub(super) checks: Option<Vec<Check>>,
+    pub(super) verdict: Verdict,
 }
 
-fn details(issue: &Issue, now: Timestamp) -> Vec<String> {
+impl ServerHealth {
+    pub(super) async fn load(client: &Client) -> Result<Self, Failure> {
+        let report = match client.call_raw(RunDoctor {}).await {
+            // A support bundle lacks the checks if they could not be collected.
+            Err(error) if error.is_forbidden() || error.is_not_found() => None,
+            response => Some(response?.parse()?),
+        };
+        let overview = client.call(ShowOverview {}).await?;
+        let (checks, verdict) = report.map(|Report { checks, verdict, .. }| (checks, verdict)).unzip();
+        let verdict = verdict
+            .flatten()
+            .unwrap_or_else(|| Verdict::of(&overview, checks.as_deref().unwrap_or_default()));
+        Ok(Self { overview, checks, verdict })
+    }
+
+    /// The problems that the checks have found besides the issues.
+    pub(super) fn findings(&self) -> Vec<Check> {
+        self.checks.iter().flatten().filter(|check| check.is_finding()).cloned().collect()
+    }
+
+    pub(super) fn print_verdict(&self, out: &Output) {
+        let line = format!("{} {}", doctor::sign(self.verdict.status, out), self.verdict.text);
+        out.paragraph(&line).iter().for_each(|line| out.line(line));
+    }
+}
+
+pub(super) fn print_findings(findings: &[Check], out: &Output) {
+    if !findings.is_empty() {
+        out.line("");
+        doctor::lines(findings, out).iter().for_each(|line| out.line(line));
+    }
+}
+
+/// Prints an issue after an empty line.
+pub(super) fn print_issue(issue: &Issue, out: &Output) {
+    let title = format!("{} {}", doctor::sign(issue.status(), out), issue.title);
+    out.line("");
+    out.paragraph(&title).iter().for_each(|line| out.line(line));
+    let lines = details(issue).into_iter().flat_map(|text| out.wrap(&text, 2));
+    lines.for_each(|line| out.line(&format!("  {line}")));
+}
+
+fn describe_record(record: &IssueRecord, now: Timestamp) -> String {
+    let since = record.since.as_ref().map(|time| format!(", for {}", age(time, now))).unwrap_or_default();
+    let snooze =
+        record.snoozed_until.as_ref().map(|time| format!(", snoozed until {time}")).unwrap_or_default();
+    format!("{} ({:?}{since}{snooze})", record.name, record.severity)
+}
+
+fn details(issue: &Issue) -> Vec<String> {
     let affected = Vec::from_iter(issue.affected.iter().map(|subject| name_of(&subject.object)));
     let blocked =
         Vec::from_iter(issue.record.iter().flat_map(|record| &record.blocks).map(|class| match class {
@@ -154,18 +206,11 @@ fn details(issue: &Issue, now: Timestamp) -> Vec<String> {
             Blocked::Writes => "new folders",
             Blocked::Users => "adding users",
         }));
-    let record = issue.record.as_ref().map(|record| {
-        let since = record.since.as_ref().map(|time| format!(", for {}", age(time, now))).unwrap_or_default();
-        let snooze =
-            record.snoozed_until.as_ref().map(|time| format!(", snoozed until {time}")).unwrap_or_default();
-        format!("{} ({:?}{since}{snooze})", record.name, record.severity)
-    });
     let parts = [
         ("", issue.message.to_string()),
         ("Affects: ", affected.join(", ")),
         ("Blocks: ", blocked.join("; ")),
         ("Next step: ", issue.advice.to_string()),
-        ("Issue: ", record.unwrap_or_default()),
     ];
     parts
         .into_iter()

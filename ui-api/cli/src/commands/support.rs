@@ -11,7 +11,7 @@ use hearth_server::diagnose::support::{Bundle, LOG_LINES, file_name};
 use hearth_server::private_file;
 use serde_json::{Value, json};
 
-use super::{doctor, status, why};
+use super::{doctor, unready, why};
 use crate::client::{Client, ConnectionOptions};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, Style, paint, prompt};
@@ -199,7 +199,7 @@ async fn open(file: &Path, out: &Output) -> Outcome {
         out.line(&format!("  missing: {}: {}", missing.name, missing.reason));
     }
     if let Ok(response) = client.call_raw(RunDoctor {}).await {
-        let mut checks = doctor::checks(&response)?;
+        let mut checks = response.parse()?.checks;
         out.add_fields(json!({ "checks": checks }));
         let all = checks.len();
         checks.retain(|check| check.status != CheckStatus::Ok);
@@ -209,13 +209,13 @@ async fn open(file: &Path, out: &Output) -> Outcome {
         ));
         doctor::lines(&checks, out).iter().for_each(|line| out.line(&format!("  {line}")));
     }
-    let (unhealthy, _) = status::list_unhealthy(&client).await?;
-    out.add_fields(json!({ "notReady": status::entries(&unhealthy) }));
+    let (unhealthy, _) = unready::list_unhealthy(&client).await?;
+    out.add_fields(json!({ "notReady": unready::entries(&unhealthy) }));
     out.line(&format!(
         "\n{}",
         paint(Style::Bold, &format!("Objects that are not Ready: {}", unhealthy.len()))
     ));
-    status::lines(&unhealthy, out).iter().for_each(|line| out.line(&format!("  {line}")));
+    unready::lines(&unhealthy, out).iter().for_each(|line| out.line(&format!("  {line}")));
     let (file, own_logs) = (file.display(), list_own_logs(manifest.parts.iter().map(|part| &part.name)));
     if !own_logs.is_empty() {
         out.line(&format!(

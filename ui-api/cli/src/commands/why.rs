@@ -12,12 +12,12 @@ use hearth_engine::{Key, Object};
 use hearth_meta::duration;
 use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason, ReasonClass};
-use hearth_server::diagnose::overview::causes::{Objects, Step};
+use hearth_server::diagnose::overview::causes::{Objects, Step, is_stopping};
 use hearth_server::diagnose::overview::{advise_on_memory, advise_on_port};
 use serde_json::{Value, json};
 
 use super::describe::{differences, differences_title, section, summary_line, time_until};
-use super::{deviations, events, lan};
+use super::{deviations, events, health, lan};
 use crate::client::{ApiObject, Client, ClientError};
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
@@ -48,8 +48,9 @@ pub(crate) async fn print_reason(object: &[String], client: &Client, out: &Outpu
     let object = client.get_existing(&target).await?;
     let start =
         Key::new(target.kind.kind, target.namespace.clone().unwrap_or_default(), &target.name).reference();
-    let members = load_tree(client, object.clone()).await?;
-    let deviations = deviations::find(&members, client, out).await?;
+    let members = load_tree(client, object).await?;
+    let object = &members.object;
+    let (deviations, issues) = deviations::find_with_issues(&members, client, out).await?;
     let objects = load_causes(&start, &members, client).await?;
     let tree = objects.trace(&start);
     let (steps, root) = (&tree.steps, tree.root());
@@ -60,10 +61,14 @@ pub(crate) async fn print_reason(object: &[String], client: &Client, out: &Outpu
         .collect();
     let causes = Vec::from_iter(relevant.iter().skip(1).map(|step| step_entry(step)));
     out.answer(json!({ "object": step_entry(&steps[0]), "causes": causes, "rootCause": step_entry(root) }));
-    out.add_fields(json!({ "deviations": deviations }));
-    let mut first = headline(&steps[0], root, out).unwrap_or_else(|| summary_line(&target, &object, out));
-    if steps[0].is_ready() && !deviations.is_empty() {
+    out.add_fields(json!({ "deviations": deviations, "issues": issues }));
+    let mut first = headline(&steps[0], root, out).unwrap_or_else(|| summary_line(&target, object, out));
+    if root.depth == 0 && is_stopping(object) {
+        first = format!("{} is stopping", paint(Style::Bold, &target.to_string()));
+    } else if steps[0].is_ready() && !deviations.is_empty() {
         first += ", but is not running as declared";
+    } else if steps[0].is_ready() && !issues.is_empty() {
+        first += ", but needs attention";
     }
     out.paragraph(&first).iter().for_each(|line| out.line(line));
     if relevant.len() > 1 {
@@ -73,11 +78,12 @@ pub(crate) async fn print_reason(object: &[String], client: &Client, out: &Outpu
         cause_tree(&relevant, root, causes, out).iter().for_each(|line| out.line(&format!("  {line}")));
     }
     section(deviations::TITLE, deviations, out);
-    section(lan::TITLE, lan::describe(&target, &object), out);
+    issues.iter().for_each(|issue| health::print_issue(issue, out));
+    section(lan::TITLE, lan::describe(&target, object), out);
     print_details(root, steps[0].object, client, out).await?;
     // An update may be why the app fails, or why it does not run the version in its spec.
-    if status_text::status_of(&object).update.is_some() {
-        section("Updates", status_text::details(&target, &object, client.now()), out);
+    if status_text::status_of(object).update.is_some() {
+        section("Updates", status_text::details(&target, object, client.now()), out);
     }
     Ok(())
 }

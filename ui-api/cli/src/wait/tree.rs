@@ -28,7 +28,8 @@ pub(crate) async fn load_tree(client: &Client, object: ApiObject) -> Result<Obje
             (object, candidates)
         }
     };
-    dependents.sort_by_cached_key(|item| (kinds().iter().position(|kind| kind.kind == item.kind), item.key()));
+    dependents
+        .sort_by_cached_key(|item| (kinds().iter().position(|kind| kind.kind == item.kind), item.key()));
     let mut owned: HashMap<String, Vec<ApiObject>> = HashMap::new();
     for item in dependents {
         item.owners().for_each(|owner| owned.entry(owner.to_owned()).or_default().push(item.clone()));

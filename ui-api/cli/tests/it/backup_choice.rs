@@ -29,7 +29,7 @@ async fn every_answer_names_backup_and_machine() {
     server.until(&["get", "restores"], "not in this backup").await;
     let status = server.run(&["status"]).await;
     assert!(
-        status.stdout.contains("Root causes (1)") && !status.stdout.contains("RestoreFailed"),
+        status.stdout.contains("1 issue needs") && !status.stdout.contains("A restore failed"),
         "{status:?}"
     );
     let output = server.run(&["backup", "restore", "photos", "--installation", "other", "--dry-run"]).await;

@@ -19,7 +19,7 @@ use super::test_server::TestServer;
 /// A server without problems: its proxy is running.
 async fn healthy_server() -> FullServer {
     let server = FullServer::start_with(Some("manifests")).await;
-    server.until(&["doctor"], "✓ edge").await;
+    server.until(&["doctor"], "✓ network").await;
     server.until(&["doctor"], "✓ manifests").await;
     server
 }
@@ -37,7 +37,6 @@ fn find_check<'a>(report: &'a Value, name: &str) -> (&'a str, &'a str, &'a str) 
 async fn hints_name_namespace_of_object() {
     let server = TestServer::start().await;
     server.create(json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": "kids" } })).await;
-    let next = |report: &Value| find_check(report, "objects").2.to_owned();
     for (namespace, hint) in
         [("kids", "`hearth why app/page -n kids`"), ("household", "`hearth why app/album`")]
     {
@@ -49,11 +48,12 @@ async fn hints_name_namespace_of_object() {
             }))
             .await;
         let (key, uid) = (Key::new("App", namespace, name), app["metadata"]["uid"].as_str().unwrap());
-        let status = |text: &str| json!({ "summary": text, "reason": "X", "observedGeneration": 1 });
+        let status = |text: &str| json!({ "summary": text, "reason": "Stalled", "observedGeneration": 1 });
         server.store.update_status(&key, uid, status("Failed")).await.unwrap();
-        let output = server.run(&["doctor", "-o", "json"]).await;
-        let report: Value = serde_json::from_str(&output.stdout).unwrap();
-        assert!(next(&report).contains(hint), "{report:#}");
+        let output = server.run(&["status"]).await;
+        assert!(output.stderr.contains(hint), "{output:?}");
+        let output = server.run(&["doctor"]).await;
+        assert!(output.stdout.contains(&format!("{name} is not working")), "{output:?}");
         server.store.update_status(&key, uid, status("Ready")).await.unwrap();
     }
 }
@@ -72,15 +72,19 @@ async fn healthy_server_passes_all_checks() {
         "✓ server",
         "✓ docker",
         "✓ proxy",
-        "✓ names",
-        "✓ edge",
+        "✓ hostnames",
+        "✓ network",
         "✓ disk",
         "✓ time",
-        "✓ store",
-        "✓ copies",
+        "✓ database",
         "✓ certificates",
     ] {
         assert!(output.stdout.contains(part), "{part} in {output:?}");
+    }
+    for word in ["store", "lineage", "edge", "controller", "objects", "rejected"] {
+        // The manifests folder counts the objects that it declares.
+        let mut checks = output.stdout.split("\n✓ ").filter(|check| !check.starts_with("manifests"));
+        assert!(checks.all(|check| !check.contains(word)), "{word} in {}", output.stdout);
     }
     assert!(output.stdout.lines().all(|line| line.chars().count() <= 80), "{}", output.stdout);
     let (exit, report) = run_doctor(&server).await;
@@ -297,7 +301,7 @@ async fn checks_data_directory_without_server() {
     let output = server.run(&["doctor", "--data-dir", &data, "--docker", &docker]).await;
     assert_eq!(output.exit, Exit::Differs, "{output:?}");
     assert!(
-        output.stdout.contains("✗ store") && output.stdout.contains("hearth configuration restore BACKUP"),
+        output.stdout.contains("✗ database") && output.stdout.contains("hearth configuration restore BACKUP"),
         "{output:?}"
     );
 }
@@ -356,10 +360,7 @@ async fn reports_full_disk() {
     let (exit, findings) = report().await;
     let (status, message, next) = find_check(&findings, "disk");
     assert_eq!((exit, status), (Exit::Differs, "Failure"), "{findings:#}");
-    assert!(
-        message.contains("new objects are rejected below") && next.contains("a larger disk"),
-        "{findings:#}"
-    );
+    assert!(message.contains("changes are rejected below") && next.contains("a larger disk"), "{findings:#}");
     // An open file still occupies disk space.
     drop(file);
     std::fs::remove_file(disk.0.path().join("large-file")).unwrap();

@@ -37,7 +37,7 @@ const SCREENS: [(&str, &str); 10] = [
 
 /// Checks of `hearth doctor` whose results depend on the machine that runs the test.
 const MACHINE_CHECKS: [&str; 8] =
-    ["server", "disk", "data-disk", "docker", "docker-disk", "edge", "proxy", "certificates"];
+    ["server", "disk", "data-disk", "docker", "docker-disk", "network", "proxy", "certificates"];
 
 const INVALID: &str = "apiVersion: hearth.dev/v1
 kind: App
@@ -127,10 +127,8 @@ impl StoppedClockServer {
 }
 
 fn without_machine_checks(screen: &str) -> String {
-    // The number of commits varies, since concurrent writes can share one.
-    let version = regex::Regex::new(r"\bversion \d+").unwrap();
     let (mut text, mut is_skipping) = (String::new(), false);
-    for line in version.replace_all(screen, "version N").lines() {
+    for line in screen.lines() {
         let check = line.strip_prefix(['✓', '!', '✗']).and_then(|line| line.split_whitespace().next());
         is_skipping = check.is_some_and(|check| MACHINE_CHECKS.contains(&check))
             || (is_skipping && line.starts_with("   "));

@@ -134,7 +134,7 @@ async fn assert_bundle_is_readable(server: &FullServer, file: &str) {
         (vec!["history"], "app/photos  changed by admin"),
         (vec!["logs", "app/photos", "--search", "LOGGED"], "and (redacted)"),
         (vec!["configuration", "status"], "Configuration database "),
-        (vec!["doctor"], "store"),
+        (vec!["doctor"], "✓ database"),
     ] {
         let output = server.run(&[&["--from", file][..], &words[..]].concat()).await;
         assert!(output.stdout.contains(part), "{words:?}: {part} in {output:?}");

@@ -146,10 +146,10 @@ async fn failed_update_is_reported_until_it_is_skipped() {
         "{output:?}"
     );
     expect(&server, "why app/notes", Exit::Done, &["Cause", "skip this version"]).await;
-    expect(&server, "status", Exit::Done, &["UpdateRolledBack", "hearth why app/notes"]).await;
+    expect(&server, "status", Exit::Done, &["failed and was rolled back", "hearth why app/notes"]).await;
     expect(&server, "upgrade notes --dry-run", Exit::Done, &["Retry the update", "notes:2"]).await;
     expect(&server, "rollback notes --yes", Exit::Done, &["No data is replaced", "skipped the new"]).await;
-    assert!(!expect(&server, "status", Exit::Done, &[]).await.contains("UpdateRolledBack"));
+    assert!(!expect(&server, "status", Exit::Done, &[]).await.contains("The update for notes failed"));
     expect(&server, "upgrade --all --yes", Exit::Done, &["No updates"]).await;
     server.running.stop().await;
 }

@@ -42,7 +42,7 @@ const NAMED_BY = {
     /^(Backup|Restore|ReplacedFiles|FilesChanged|DataMissing|MirrorDamaged|MirrorFailing|recycle-bin|pruning|restore-test)/,
   machines: /^(MoveFailed|CopyLeftBehind)$/,
   settings: /^(NetworkUnconfirmed|NetworkReverted)$/,
-  git: /^(GitFetchFailed|CommitRejected|RemovalPending)$/,
+  git: /^(GitFetchFailed|GitSuspended|CommitRejected|RemovalPending)$/,
   usage: /^(disk-forecast|memory)$/,
   restart: /^(StepHadNoEffect|BackendUnavailable|DockerUnavailable|ProxyDown|SambaNotAnswering|restart)$/,
 };

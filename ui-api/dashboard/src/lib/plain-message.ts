@@ -2,7 +2,7 @@ import { bytes, fullDate } from './format';
 
 const TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 const SIZE = /(\d+(?:\.\d+)?) ([KMGT])iB/g;
-const IDENTIFIER = / \((?:lineage|uid) [^)]*\)/g;
+const IDENTIFIER = / \(uid [^)]*\)/g;
 
 /** A message of the server with the times and sizes of the dashboard, and without internal identifiers. */
 export function plainMessage(message: string): string {

@@ -34,6 +34,7 @@ pub mod causes;
 mod devices;
 mod diagnosis;
 mod fixes;
+mod git;
 mod lan;
 mod left_data;
 mod live;
@@ -115,9 +116,11 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
     let reporting = objects.iter().filter(|object| !is_silent(object));
     issues.extend(reporting.filter_map(|object| devices::find_issue(object, objects, caller)));
     issues.extend(lan::find_issue(objects, caller));
+    issues.extend(git::find_suspended(objects));
     backups::add_findings(&mut issues, objects, caller);
     let mut issues = merge_consequences(issues);
     issues.iter_mut().for_each(|issue| issue.title = title::of(issue));
+    git::name_sources(&mut issues, objects);
     records::join(&mut issues, &server.open_issues, objects, caller);
     issues
         .sort_by_key(|issue| (issue.is_snoozed(), !is_urgent(issue), issue.severity, !issue.is_machine_wide));
@@ -331,6 +334,7 @@ fn new_issue(reason: Diagnosis, message: Text) -> Issue {
         affected: Vec::new(),
         fixes: Vec::new(),
         record: None,
+        git_sources: Vec::new(),
     }
 }
 

@@ -14,7 +14,7 @@ use hearth_meta::{CommonStatus, ObjectRef, Reason, Text, text};
 use crate::diagnose::doctor::outside_data::{FILES_SET_ASIDE, OUTSIDE_VOLUMES};
 use crate::diagnose::doctor::proxies::UNDECLARED_PROXY;
 use crate::diagnose::overview::machines::{machine_of, title_on};
-use crate::diagnose::overview::records::{name, name_of_cause};
+use crate::diagnose::overview::records::{name_of_cause, name_of_check};
 use crate::used_disks::name_disk;
 
 /// The least time between the two bad samples of an issue that waiting does not solve.
@@ -142,6 +142,7 @@ fn finding_of_cause(issue: &Issue) -> Finding {
                 | Diagnosis::ReplacedFilesKept
                 | Diagnosis::FilesUnlisted
                 | Diagnosis::LanUndecided
+                | Diagnosis::GitSuspended
                 | Diagnosis::ApprovalOnMachine
         );
     let is_crash = matches!(issue.reason, Diagnosis::OutOfMemory | Diagnosis::Status(Reason::Restarting));
@@ -228,13 +229,6 @@ impl Checks {
         );
         let status = HealthIssueStatus { check: VANISHED.into(), title, advice, ..issue.clone() };
         Some(Finding { name, status, delay: CHECK_DELAY, is_crash: false })
-    }
-}
-
-fn name_of_check(check: &Check) -> String {
-    match &check.node {
-        Some(node) => name(&check.name, &format!("{node} {}", check.subject)),
-        None => name(&check.name, &check.subject),
     }
 }
 

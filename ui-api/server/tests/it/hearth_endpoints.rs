@@ -100,9 +100,14 @@ async fn tree_has_only_dependents_that_caller_may_read() {
         owner = ok(server.post(path, object).await);
     }
     let path = "/hearth/v1/tree/apps/household/photos";
-    let kinds = |tree: &Value| json!(Vec::from_iter(tree["dependents"].as_array().unwrap().iter().map(|it| &it["kind"])));
+    let kinds = |tree: &Value| {
+        json!(Vec::from_iter(tree["dependents"].as_array().unwrap().iter().map(|it| &it["kind"])))
+    };
     let tree = ok(server.get(path).await);
-    assert_eq!((&tree["object"]["metadata"]["name"], kinds(&tree)), (&json!("photos"), json!(["App", "Secret"])));
+    assert_eq!(
+        (&tree["object"]["metadata"]["name"], kinds(&tree)),
+        (&json!("photos"), json!(["App", "Secret"]))
+    );
     assert_eq!(tree["dependents"][1], ok(server.get("/api/v1/namespaces/household/secrets/album").await));
     let viewer = server.create_user("ben", "Viewer", &["household"]).await;
     assert_eq!(kinds(&ok(viewer.get(path).await)), json!(["App"]));

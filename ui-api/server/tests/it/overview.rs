@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use hearth_api::Endpoint;
+use hearth_api::doctor::{Check, CheckStatus};
 use hearth_api::endpoints::diagnose::ShowOverview;
 use hearth_api::overview::{Diagnosis, Overview};
 use hearth_controllers::support::silence::Silence;
@@ -10,6 +11,7 @@ use hearth_engine::Object;
 use hearth_engine::pause::Pause;
 use hearth_meta::{Reason, ReasonClass, Text};
 use hearth_server::diagnose::overview::{ServerConditions, summarize};
+use hearth_server::diagnose::verdict::report_with_issues;
 use hearth_wire::Caller;
 use serde_json::{Value, json};
 
@@ -441,7 +443,7 @@ fn examples() -> Vec<Overview> {
         .chain([overview(&with_kept_files())])
         .chain(homes)
         .chain([overview(&[with_open_port()])])
-        .chain([overview(&[undecided])])
+        .chain([overview(&[undecided]), overview(&[suspended_source()])])
         .chain([overview(&with_unplugged_device())])
         .chain(examples_on_joined_machine())
         .collect()
@@ -466,6 +468,45 @@ fn with_unplugged_device() -> [Value; 2] {
     container["status"]["optionalDevices"] =
         json!([{ "path": "/dev/dri", "attached": false, "since": "2030-01-01T00:00:00Z" }]);
     [app, container]
+}
+
+fn suspended_source() -> Value {
+    let mut source = object("GitSource", "homelab", "Paused", "Stopped");
+    source["metadata"]["namespace"].take();
+    source["spec"] = json!({ "url": "https://git.example/homelab.git", "suspend": true });
+    source
+}
+
+#[test]
+fn restored_git_source_is_an_issue_after_the_restore() {
+    let mut source = suspended_source();
+    assert_eq!(issues(std::slice::from_ref(&source)), ["GitSuspended: homelab"]);
+    let mut restore = object("Restore", "home", "Progressing", "Applying");
+    restore["spec"] = json!({ "target": "usb", "item": "home" });
+    assert_eq!(issues(&[source.clone(), restore]), [""; 0]);
+    // An admin has suspended this one.
+    source["status"]["appliedCommit"] = "3f1c9a52be".into();
+    assert_eq!(issues(&[source]), [""; 0]);
+}
+
+#[test]
+fn problem_counts_once_as_issue_or_as_check() {
+    let failure = |name: &str| Check::failure(name, Text::detail("down"), Text::default());
+    let container = container("Degraded", "BackendUnavailable");
+    let docker_down = overview(&[app("jellyfin", &[&container]), container]);
+    let crashed = overview(&[object("App", "jellyfin", "Failed", "Stalled")]);
+    let on_attic = Check { node: Some("attic".into()), ..failure("docker") };
+    for (overview, checks, names, text) in [
+        (&docker_down, vec![failure("docker")], "docker", "1 issue needs attention."),
+        (&docker_down, vec![on_attic], "docker issue", "1 issue and 1 failed check need attention."),
+        (&crashed, Vec::new(), "issue", "1 issue needs attention."),
+        (&overview(&[]), vec![failure("drive")], "drive", "1 failed check needs attention."),
+    ] {
+        let report = report_with_issues(checks, overview);
+        assert_eq!(Vec::from_iter(report.checks.iter().map(|check| check.name.as_str())).join(" "), names);
+        let verdict = report.verdict.unwrap();
+        assert_eq!((&*verdict.text, verdict.status, verdict.is_healthy), (text, CheckStatus::Failure, false));
+    }
 }
 
 fn with_open_port() -> Value {

@@ -99,7 +99,7 @@ fn describe_findings(target: &BackupTarget) -> Vec<String> {
 /// One line, which has a tick only if everything is safe, and then names what is left out.
 fn summary(safety: &Safety, now: Timestamp, out: &Output) -> String {
     if safety.targets.is_empty() {
-        return "Nothing is backed up; see `hearth backup --help`".into();
+        return format!("{} Nothing is backed up; see `hearth backup --help`", paint(Style::Pending, "!"));
     }
     let (Rating::Safe, Some(time)) = (safety.rating, &safety.backed_up_at) else {
         return match safety.rating {

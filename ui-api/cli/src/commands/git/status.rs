@@ -1,17 +1,25 @@
 //! Prints the status of Git sources, and the result of a sync.
 
+use hearth_api::endpoints::diagnose::ShowOverview;
+use hearth_api::overview::Issue;
 use hearth_kinds::git_source::{SourceProblem, short_commit};
 use hearth_kinds::{GitSource, GitSourceStatus};
+use hearth_meta::labels::GIT_SOURCE;
 use hearth_meta::{Reason, Summary};
 use serde_json::json;
 
 use crate::client::Client;
-use crate::commands::overrides;
+use crate::commands::describe::section;
+use crate::commands::{deviations, health, overrides};
 use crate::exit::{Exit, Failure, Outcome};
-use crate::output::Output;
+use crate::output::{Output, Style, paint};
+use crate::resource::find_kind;
 
 pub(super) async fn show(sources: &[GitSource], client: &Client, out: &Output) -> Outcome {
-    out.answer(json!({ "items": sources }));
+    let mut issues = client.call(ShowOverview {}).await?.issues;
+    issues.retain(|issue| sources.iter().any(|source| is_issue_of(issue, source)));
+    out.answer(json!({ "items": sources, "issues": issues }));
+    let apps = client.list_objects(&*find_kind("app")?, None).await?;
     if sources.is_empty() {
         out.note("no Git repository is connected; connect one with `hearth git connect URL`");
     }
@@ -20,19 +28,34 @@ pub(super) async fn show(sources: &[GitSource], client: &Client, out: &Output) -
         if index > 0 {
             out.line("");
         }
-        print_source(source, out);
+        let issues = Vec::from_iter(issues.iter().filter(|issue| is_issue_of(issue, source)));
+        let declared = apps.iter().filter(|app| app.annotation(GIT_SOURCE) == Some(name_of(source)));
+        let versions = Vec::from_iter(declared.filter_map(deviations::describe_version));
+        print_source(source, !issues.is_empty() || !versions.is_empty(), out);
         overrides::print_of_source(source.metadata.name.as_deref(), client, out).await?;
-        if matches!(status_of(source).common.summary, Some(Summary::NeedsYou | Summary::Degraded)) {
+        section(deviations::TITLE, versions, out);
+        issues.iter().for_each(|issue| health::print_issue(issue, out));
+        let is_failing =
+            matches!(status_of(source).common.summary, Some(Summary::NeedsYou | Summary::Degraded));
+        if is_failing || !issues.is_empty() {
             exit = Exit::Unhealthy;
         }
     }
     Ok(exit)
 }
 
-fn print_source(source: &GitSource, out: &Output) {
+fn is_issue_of(issue: &Issue, source: &GitSource) -> bool {
+    issue.git_sources.iter().any(|name| name == name_of(source))
+}
+
+/// A source is Ready once the commit's objects are saved, which is no all-clear if `has_deviations`.
+fn print_source(source: &GitSource, has_deviations: bool, out: &Output) {
     let (spec, status) = (&source.spec, status_of(source));
-    let summary = format!("{:?}", status.common.summary.unwrap_or(Summary::Progressing));
-    out.line(&format!("gitsource/{}: {}", name_of(source), out.summary(&summary)));
+    let state = match status.common.summary.unwrap_or(Summary::Progressing) {
+        Summary::Ready if has_deviations => paint(Style::Pending, "! Applied, but not running as declared"),
+        summary => out.summary(summary.as_str()),
+    };
+    out.line(&format!("gitsource/{}: {state}", name_of(source)));
     let applied = status.applied_commit.as_deref().map(|commit| {
         let time =
             status.applied_at.as_ref().map(|time| time.0.strftime(" at %Y-%m-%d %H:%M UTC").to_string());

@@ -1,7 +1,9 @@
 /** One Git source: its state, what needs a decision, its commits and keys, and its controls. */
 import { disconnectGitSource, isSyncing, requestSync, setSuspended, shortCommit } from '../../api/git-sources';
+import { useOverview } from '../../api/overview';
 import type { GitSource } from '../../api/resources';
 import { PendingApproval } from '../../components/approval-step';
+import { IssueList } from '../../components/issue-list';
 import { OverrideList } from '../../components/ownership/override-list';
 import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
@@ -22,10 +24,13 @@ const texts = t.git;
 export function SourceSection({ source }: { source: GitSource }) {
   const { metadata, status } = source;
   const problems = status?.problems ?? [];
+  const issues = useOverview()?.issues.filter(({ gitSources }) => gitSources?.includes(metadata.name)) ?? [];
+  const appIssues = issues.filter(({ reason }) => reason !== 'GitSuspended');
   return (
     <section className="git-source" aria-label={metadata.name}>
       <h2>{metadata.name}</h2>
-      <State source={source} />
+      {(appIssues.length === 0 || status?.summary !== 'Ready') && <State source={source} />}
+      {appIssues.length > 0 && <IssueList issues={appIssues} />}
       {status?.reason === 'ApprovalRequired' && <PendingApproval object={{ kind: 'GitSource', name: metadata.name }} />}
       {problems.length > 0 && (
         <ul className="git-list" aria-label={texts.problems}>

@@ -26,16 +26,6 @@ import './health.css';
 
 const texts = t.pages.health;
 const MARKS = { Ok: 'ready', Warning: 'flaw', Failure: 'fault' } as const;
-/** Checks that would only repeat an issue above them. */
-const CHECKS_OF_ISSUE: Record<string, string[]> = {
-  DockerUnavailable: ['docker', 'proxy', 'edge'],
-  ProxyDown: ['proxy', 'edge'],
-  NamesUnavailable: ['names'],
-  DiskFull: ['disk'],
-  MachineUnreachable: ['agent'],
-  ServerPaused: ['paused'],
-  NamespacePaused: ['paused'],
-};
 
 export default function HealthPage() {
   const issues = useOverview()?.issues;
@@ -50,14 +40,8 @@ export default function HealthPage() {
   const [isExact, setExact] = useState(openedBundle() !== undefined);
   useTitle(texts.title);
   if (!issues) return <Loading lines={8} />;
-  const repeatedOn = (machine?: string) =>
-    issues
-      .filter(({ params }) => params.machine === machine)
-      .flatMap(({ reason, params }) => params.check ?? CHECKS_OF_ISSUE[reason] ?? []);
-  const repeats = ({ name, node }: Check) =>
-    ['objects', 'controllers', 'issue', 'override', ...repeatedOn(node ?? undefined)].includes(name);
   const [awake, snoozed] = [issues.filter(isAwake), issues.filter((issue) => !isAwake(issue))];
-  const checks = (data ?? []).filter((check) => check.status === 'Ok' || !repeats(check));
+  const checks = (data ?? []).filter(({ name, isRepeated }) => !isRepeated && name !== 'override');
   const problems = checks.filter(({ status }) => status !== 'Ok');
   const fine = checks.filter(({ status }) => status === 'Ok');
   const fullDisk = issues.find(({ reason }) => reason === 'DiskFull');

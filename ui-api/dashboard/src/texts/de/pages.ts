@@ -142,7 +142,7 @@ export const pages: Translation['pages'] = {
       store: 'Konfigurationsdatenbank',
       copies: 'Konfigurationssicherungen',
       certificates: 'Zertifikate',
-      objects: 'Ressourcen',
+      crashes: 'Abstürze',
       controllers: 'Auto-Reparatur',
       agent: 'Hearth-Agent',
     },
@@ -152,7 +152,6 @@ export const pages: Translation['pages'] = {
       proxy: 'Antwortet.',
       store: 'Keine Schäden gefunden.',
       certificates: 'Sie sind gültig.',
-      objects: 'Keine Probleme gefunden.',
       controllers: 'Hearth erkennt und behebt Abweichungen.',
     },
     jobs: {

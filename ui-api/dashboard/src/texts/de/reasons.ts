@@ -425,6 +425,12 @@ export const reasons: Translation['reasons'] = {
     title: () => 'Die Auto-Reparatur ist für den ganzen Server pausiert',
     advice: 'Apps laufen weiter, aber bis zum Ende der Pause wird nichts eingerichtet oder repariert.',
   },
+  GitSuspended: {
+    state: 'ist ausgesetzt',
+    title: (name) => `Das Git-Repository ${name} ist ausgesetzt`,
+    advice:
+      'Setze es in den Git-Einstellungen fort und übernimm seine Objekte, sobald deine Apps wiederhergestellt sind.',
+  },
   GitFetchFailed: {
     state: 'kann nicht abgerufen werden',
     title: (name) => `Das Git-Repository ${name} kann nicht abgerufen werden`,

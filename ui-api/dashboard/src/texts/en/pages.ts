@@ -99,7 +99,6 @@ export const pages = {
       proxy: 'Responding.',
       store: 'No corruption found.',
       certificates: 'All certificates are valid.',
-      objects: 'No problems found.',
       controllers: 'Hearth is detecting and repairing drift.',
     } as Record<string, string>,
     jobs: {
@@ -183,7 +182,7 @@ export const pages = {
       store: 'Configuration database',
       copies: 'Configuration backups',
       certificates: 'Certificates',
-      objects: 'Resources',
+      crashes: 'Crashes',
       controllers: 'Auto-repair',
     } as Record<string, string>,
   },

@@ -410,6 +410,11 @@ export const reasons: Record<string, ReasonWords> = {
     title: () => 'Auto-repair is paused for the whole server',
     advice: 'Apps keep running, but nothing is set up or repaired until the pause ends.',
   },
+  GitSuspended: {
+    state: 'is suspended',
+    title: (name) => `Git repository ${name} is suspended`,
+    advice: 'Once your apps are restored, resume it in the Git settings and adopt its objects.',
+  },
   GitFetchFailed: {
     state: 'can’t be fetched',
     title: (name) => `Git repository ${name} can’t be fetched`,

@@ -141,7 +141,7 @@ export const pages: Translation['pages'] = {
       store: 'Base de datos de configuración',
       copies: 'Copias de la configuración',
       certificates: 'Certificados',
-      objects: 'Recursos',
+      crashes: 'Fallos',
       controllers: 'Reparación automática',
       agent: 'Agente de Hearth',
     },
@@ -151,7 +151,6 @@ export const pages: Translation['pages'] = {
       proxy: 'Responde.',
       store: 'No se detectaron daños.',
       certificates: 'Son válidos.',
-      objects: 'No se encontraron problemas.',
       controllers: 'Hearth detecta y corrige las desviaciones.',
     },
     jobs: {

@@ -414,6 +414,11 @@ export const reasons: Translation['reasons'] = {
     title: () => 'La reparación automática está en pausa en todo el servidor',
     advice: 'Las apps siguen en marcha, pero no se prepara ni se repara nada hasta que termine la pausa.',
   },
+  GitSuspended: {
+    state: 'está suspendido',
+    title: (name) => `El repositorio Git ${name} está suspendido`,
+    advice: 'Cuando tus apps estén restauradas, reanúdalo en los ajustes de Git y adopta sus objetos.',
+  },
   GitFetchFailed: {
     state: 'no se puede descargar',
     title: (name) => `No se puede descargar el repositorio Git ${name}`,

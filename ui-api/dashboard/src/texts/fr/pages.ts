@@ -142,7 +142,7 @@ export const pages: Translation['pages'] = {
       store: 'Base de configuration',
       copies: 'Sauvegardes de la configuration',
       certificates: 'Certificats',
-      objects: 'Ressources',
+      crashes: 'Plantages',
       controllers: 'Réparation automatique',
       agent: 'Agent Hearth',
     },
@@ -152,7 +152,6 @@ export const pages: Translation['pages'] = {
       proxy: 'Répond.',
       store: 'Aucune corruption détectée.',
       certificates: 'Ils sont valides.',
-      objects: 'Aucun problème détecté.',
       controllers: 'Hearth détecte et corrige les écarts.',
     },
     jobs: {

@@ -417,6 +417,11 @@ export const reasons: Translation['reasons'] = {
     title: () => 'La réparation automatique est en pause sur tout le serveur',
     advice: 'Les applis restent en marche, mais rien n’est mis en place ni réparé avant la fin de la pause.',
   },
+  GitSuspended: {
+    state: 'est suspendu',
+    title: (name) => `Le dépôt Git ${name} est suspendu`,
+    advice: 'Une fois vos applis restaurées, reprenez-le dans les réglages Git et adoptez ses objets.',
+  },
   GitFetchFailed: {
     state: 'ne peut pas être récupéré',
     title: (name) => `Le dépôt Git ${name} ne peut pas être récupéré`,

@@ -20,7 +20,15 @@ const MIN_FREE_SHARE: u64 = 20;
 /// Checks the disk of the data directory.
 pub(super) fn check_disk(name: &str, folder: &Path) -> Check {
     match DiskSpace::of(folder) {
-        Ok(space) if space.is_low() => Check::failure(name, describe(folder, space), free_space_advice()),
+        Ok(space) if space.is_low() => {
+            let message = text!(
+                ChangesRejected,
+                "{space}; changes are rejected below {floor}",
+                space = describe(folder, space),
+                floor = space.floor_text()
+            );
+            Check::failure(name, message, free_space_advice())
+        }
         Ok(space) if DiskSpace::lacks_inodes(folder) => Check::warning(
             name,
             text!(OutOfInodes, "running out of inodes: {space}", space = describe(folder, space)),
@@ -166,12 +174,7 @@ fn check_space(name: &str, folder: &Path, space: DiskSpace) -> Check {
 }
 
 fn describe(folder: &Path, space: DiskSpace) -> Text {
-    let floor = space.floor_text();
-    text!(
-        SpaceWithFloor,
-        "{space} on the disk that holds {folder}; new objects are rejected below {floor}",
-        folder = folder.display()
-    )
+    text!(SpaceOnDiskOf, "{space} on the disk that holds {path}", path = folder.display())
 }
 
 fn free_space_advice() -> Text {

@@ -1,6 +1,8 @@
 //! Checks the objects in the store, the controllers, the manifests folder, pauses and pending decisions.
 
+use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::sync::Arc;
 
 use hearth_api::doctor::Check;
 use hearth_api::manifests::ManifestsStatus;
@@ -9,8 +11,8 @@ use hearth_engine::diagnostics::Diagnostics;
 use hearth_engine::{Engine, Key, Object, Query, Store, pause};
 use hearth_kinds::core::Namespace;
 use hearth_kinds::home_network::Reach;
-use hearth_kinds::{Container, ContainerStatus, HOUSEHOLD, SYSTEM, User, UserRole};
-use hearth_meta::{CommonStatus, Reason, ReasonClass, SignedDuration, Summary, Text, Timestamp, text};
+use hearth_kinds::{Container, ContainerStatus, GitSource, HOUSEHOLD, SYSTEM, User, UserRole};
+use hearth_meta::{SignedDuration, Summary, Text, Timestamp, text};
 
 /// Further objects are only counted.
 pub(super) const MAX_NAMED: usize = 5;
@@ -104,47 +106,25 @@ pub(super) fn check_admins(store: &Store) -> Option<Check> {
     })
 }
 
-pub(super) fn check_objects(store: &Store) -> Check {
-    let (objects, now) = (store.all(), store.clock().now());
-    let mut failing = Vec::from_iter(objects.iter().filter(|object| has_problem(object, now)));
-    // Users know an app, and not its parts.
-    failing.sort_by_key(|object| object.owners().next().is_some());
-    let name = |object: &Object| format!("{}/{}", object.kind.to_lowercase(), object.name());
-    let failing = Vec::from_iter(failing.into_iter().map(|object| (name(object), namespace_flag(object))));
-    if failing.is_empty() {
-        return Check::ok(
-            "objects",
-            text!(NoObjectHasProblem, "no problems found in {count} objects", count = objects.len()),
-        );
-    }
-    let named = failing.iter().take(MAX_NAMED).map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
-    let more = if failing.len() > MAX_NAMED {
-        text!(AndMore, " and {count} more", count = failing.len() - MAX_NAMED)
-    } else {
-        Text::default()
+/// Finds the containers that are running again after repeated crashes, which their status does not show as a problem.
+pub(super) fn check_crashes(store: &Store) -> Vec<Check> {
+    let now = store.clock().now();
+    let mut containers = store.list(&Query::of::<Container>()).items;
+    containers
+        .retain(|container| container.status_of::<Container>().is_some_and(|it| keeps_crashing(it, now)));
+    // Users know an app, and not its containers.
+    let owners = containers.into_iter().map(|container| {
+        let owner = container.owners().find_map(|uid| store.by_uid(uid));
+        owner.unwrap_or(container)
+    });
+    let owners = BTreeMap::from_iter(owners.map(|owner| (owner.key(), owner)));
+    let check = |owner: &Object| {
+        let name = format!("{}/{}", owner.kind.to_lowercase(), owner.name());
+        let message = text!(CrashedRecently, "{name} has crashed repeatedly, and is running again");
+        let next = text!(SeeCrashLogs, "see `hearth logs {name}{flag}`", flag = namespace_flag(owner));
+        Check { affects: vec![owner.key().reference()], ..Check::warning("crashes", message, next) }
     };
-    let message = text!(ObjectsWithProblem, "objects with problems: {named}{more}");
-    let (name, namespace_flag) = &failing[0];
-    Check::warning(
-        "objects",
-        message,
-        text!(SeeWhyObject, "run `hearth why {name}{namespace_flag}` for details"),
-    )
-}
-
-/// Only a wait that ends by itself is no problem.
-fn has_problem(object: &Object, now: Timestamp) -> bool {
-    let CommonStatus { summary, reason, .. } = object.common();
-    let is_stuck = |reason: Reason| {
-        reason.class() == ReasonClass::Retrying
-            || matches!(
-                reason,
-                Reason::DeviceMissing | Reason::FolderMissing | Reason::DiskMissing | Reason::NasUnreachable
-            )
-    };
-    matches!(summary, Some(Summary::Failed | Summary::NeedsYou | Summary::Degraded))
-        || reason.is_some_and(is_stuck)
-        || object.status_of::<Container>().is_some_and(|it| keeps_crashing(it, now))
+    owners.values().map(Arc::as_ref).map(check).collect()
 }
 
 /// Between two crashes it may well be ready.
@@ -246,11 +226,18 @@ pub(super) fn check_pauses(store: &Store) -> Vec<Check> {
         let until = (!object.is::<Namespace>()).then(|| pause::of_object(object, now)).flatten()?;
         let name = format!("{}/{}", object.kind.to_lowercase(), object.name());
         let message = text!(ObjectPausedUntil, "{name} is paused until {until}");
-        Some(Check::warning(
-            "paused",
-            message,
-            text!(ResumeObject, "resume with `hearth resume {name}{flag}`", flag = namespace_flag(object)),
-        ))
+        let next =
+            text!(ResumeObject, "resume with `hearth resume {name}{flag}`", flag = namespace_flag(object));
+        Some(Check { affects: vec![object.key().reference()], ..Check::warning("paused", message, next) })
+    }));
+    let sources = store.list(&Query::of::<GitSource>()).items;
+    let suspended = sources.iter().filter(|it| it.spec_of::<GitSource>().is_some_and(|spec| spec.suspend));
+    checks.extend(suspended.map(|source| {
+        let name = source.name();
+        let message =
+            text!(GitSyncSuspended, "Git repository {name} is suspended, so new commits are not applied");
+        let next = text!(ResumeWith, "resume with `{end}`", end = format!("hearth git resume {name}"));
+        Check { affects: vec![source.key().reference()], ..Check::warning("paused", message, next) }
     }));
     checks
 }
@@ -285,25 +272,16 @@ mod tests {
     use hearth_api::doctor::CheckStatus;
     use serde_json::json;
 
-    use super::{Object, check_address, has_problem};
+    use super::{check_address, keeps_crashing};
 
     #[test]
-    fn degraded_or_crashing_object_has_a_problem() {
-        let spec = json!({ "image": { "ref": "web", "digest": "sha256:1" } });
-        let crashed = |restarts, at| json!({ "summary": "Ready", "state": "running", "restarts": restarts, "lastExit": { "at": at } });
-        for (status, expected) in [
-            (json!({ "summary": "Degraded" }), true),
-            (json!({ "summary": "Progressing", "reason": "StepFailed" }), true),
-            (json!({ "summary": "Waiting", "reason": "DiskMissing" }), true),
-            (crashed(4, "2030-01-01T11:59:00Z"), true),
-            (crashed(4, "2030-01-01T11:00:00Z"), false),
-            (crashed(1, "2030-01-01T11:59:00Z"), false),
-            (json!({ "summary": "Progressing", "reason": "Pulling" }), false),
-            (json!(null), false),
-        ] {
-            let object = json!({ "apiVersion": "hearth.dev/v1", "kind": "Container", "metadata": { "name": "web" }, "spec": spec, "status": status });
-            let now = "2030-01-01T12:00:00Z".parse().unwrap();
-            assert_eq!(has_problem(&Object::from_value(object).unwrap(), now), expected, "{status}");
+    fn only_recent_and_repeated_crashes_count() {
+        for (restarts, at, expected) in [(4, "11:59", true), (4, "11:00", false), (1, "11:59", false)] {
+            let last_exit = json!({ "at": format!("2030-01-01T{at}:00Z") });
+            let status = json!({ "state": "running", "restarts": restarts, "lastExit": last_exit });
+            let (status, now) =
+                (serde_json::from_value(status).unwrap(), "2030-01-01T12:00:00Z".parse().unwrap());
+            assert_eq!(keeps_crashing(&status, now), expected, "{restarts} restarts, last at {at}");
         }
     }
 

@@ -80,13 +80,7 @@ fn last_change(data_dir: &Path) -> Option<Timestamp> {
 
 async fn check_store_files(data_dir: &Path) -> Check {
     let found = check_store(data_dir).await;
-    let at = found
-        .store
-        .as_ref()
-        .map(|store| format!(" (lineage {}, version {})", store.lineage, store.resource_version))
-        .unwrap_or_default();
-    let (message, next) =
-        (Text::detail(format!("{}{at}", found.message)), Text::detail(found.next.join("; or: ")));
+    let (message, next) = (Text::detail(&found.message), Text::detail(found.next.join("; or: ")));
     match found.state {
         "Ready" => Check::ok("store", message),
         "InUse" => Check::warning(

@@ -80,7 +80,7 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
     checks.extend(certificates::check_files(data_dir, clock.now()));
     checks.extend(parts.manifests.map(|folder| objects::check_manifests(&folder.status())));
     if is_connected {
-        checks.push(objects::check_objects(store));
+        checks.extend(objects::check_crashes(store));
         checks.extend(parts.engine.map(objects::check_controllers));
     }
     checks.extend(objects::check_pauses(store));

@@ -17,16 +17,10 @@ pub(super) fn check_running_store(store: &Store, age: Duration) -> Vec<Check> {
 }
 
 fn check_open_store(store: &Store) -> Check {
-    let at = text!(
-        StorePosition,
-        "lineage {lineage}, version {version}",
-        lineage = store.lineage(),
-        version = store.resource_version()
-    );
     if let Some(reason) = store.observe_only() {
         let message = text!(
             StoreObservesOnly,
-            "Hearth is in observe-only mode and makes no changes to this machine: {reason} ({at})",
+            "Hearth is in observe-only mode and makes no changes to this machine: {reason}",
             reason = Text::detail(reason)
         );
         return Check::failure(
@@ -37,12 +31,12 @@ fn check_open_store(store: &Store) -> Check {
     }
     match read_high_water_mark(store.data_dir()) {
         Ok(Some((lineage, _))) if lineage == store.lineage() => {
-            Check::ok("store", text!(StoreIntact, "no corruption found at server startup ({at})"))
+            Check::ok("store", text!(StoreIntact, "no corruption found at server startup"))
         }
-        Ok(Some((lineage, _))) => {
+        Ok(Some(_)) => {
             let message = text!(
                 HighWaterOfOtherStore,
-                "the `high-water` file belongs to a different configuration database, {lineage} ({at})"
+                "the `high-water` file belongs to a different configuration database"
             );
             Check::failure(
                 "store",
@@ -56,7 +50,7 @@ fn check_open_store(store: &Store) -> Check {
         Ok(None) => {
             let message = text!(
                 HighWaterMissing,
-                "the `high-water` file is missing, so Hearth cannot detect an outdated copy of the configuration database ({at})"
+                "the `high-water` file is missing, so Hearth cannot detect an outdated copy of the configuration database"
             );
             Check::warning(
                 "store",

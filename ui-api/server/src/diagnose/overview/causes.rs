@@ -5,6 +5,7 @@ use std::iter::successors;
 use std::sync::Arc;
 
 use hearth_engine::Object;
+use hearth_kinds::{App, Power};
 use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason, ReasonClass, Summary};
 
@@ -103,7 +104,12 @@ impl Objects {
         {
             return Vec::new();
         }
-        let blockers = object.common().blocked_by.clone();
+        let mut blockers = object.common().blocked_by.clone();
+        // Stopping changes the app's route and containers. That takes time, but makes none of them a cause.
+        if is_stopping(object) {
+            blockers.retain(|blocker| self.find(blocker).is_none_or(needs_action));
+            return blockers;
+        }
         // No dependent is the cause of a rejected spec, or of a version that cannot be installed any more.
         if !blockers.is_empty() || matches!(reason_of(object), Some(Reason::InvalidSpec | Reason::ImageGone))
         {
@@ -166,6 +172,19 @@ impl Step<'_> {
 pub(crate) fn summary_of(object: &Object) -> Option<Summary> {
     let status = object.common();
     status.summary.filter(|_| status.observed_generation >= object.metadata.generation)
+}
+
+/// Whether the object is an App that a user has stopped, and whose stop is in progress.
+pub fn is_stopping(object: &Object) -> bool {
+    object.spec_of::<App>().is_some_and(|spec| spec.state == Power::Stopped)
+        && !object.is_terminating()
+        && summary_of(object) == Some(Summary::Progressing)
+        && object
+            .common()
+            .blocked_by
+            .iter()
+            .all(|it| ["Route", "Container", "MdnsName"].contains(&it.kind.as_str()))
+        && !object.common().blocked_by.is_empty()
 }
 
 pub(super) fn reason_of(object: &Object) -> Option<Reason> {

@@ -111,6 +111,9 @@ pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String 
             "Check the machine's power and network connection; if it is lost, see `hearth machine recover --help`"
         }
         Diagnosis::ApprovalOnMachine => "Run `sudo hearth agent approve`",
+        Diagnosis::GitSuspended => {
+            "Once your apps are restored, run `hearth git resume NAME` and `hearth git adopt NAME`"
+        }
         Diagnosis::CheckFailed => "Ask an admin",
         Diagnosis::ServerPaused => "Resume with `hearth resume --all`",
         Diagnosis::NamespacePaused => "Resume with `hearth resume KIND/NAME`",

@@ -77,6 +77,7 @@ impl Situation<'_> {
             | Diagnosis::ServerPaused
             | Diagnosis::NamespacePaused
             | Diagnosis::CheckFailed
+            | Diagnosis::GitSuspended
             | Diagnosis::MachineUnreachable
             | Diagnosis::UpgradeFailed => Vec::new(),
             Diagnosis::Status(reason) => self.candidates(reason),

@@ -1,6 +1,7 @@
 //! Joins the root causes with their HealthIssues, and adds the HealthIssues that checks of the machine have found.
 
 use hearth_api::Endpoint;
+use hearth_api::doctor::Check;
 use hearth_api::endpoints::diagnose::RunDoctor;
 use hearth_api::overview::{Diagnosis, Issue, IssueRecord, Severity};
 use hearth_engine::controller::content_hash;
@@ -20,6 +21,14 @@ pub(crate) fn name_of_cause(issue: &Issue) -> String {
     // The reminder must not keep the failure of the same target open.
     let is_reminder = issue.reason == Diagnosis::Status(Reason::BackupKeyUnconfirmed);
     name(&issue.id, if is_reminder { "key" } else { "" })
+}
+
+/// The name of the HealthIssue of a check.
+pub(crate) fn name_of_check(check: &Check) -> String {
+    match &check.node {
+        Some(node) => name(&check.name, &format!("{node} {}", check.subject)),
+        None => name(&check.name, &check.subject),
+    }
 }
 
 /// Such as `docker-unavailable` or `data-disk-mnt-tank-5f0c2a`. The hash stands for what a name cannot contain.

@@ -27,6 +27,7 @@ pub(super) fn of(issue: &Issue) -> Text {
         }
         D::LanUndecided => text!(TitleLanUndecided, "Choose which apps can access your local network"),
         D::PortsUndecided => text!(TitlePortsUndecided, "{name} has ports that are open to the internet"),
+        D::GitSuspended => text!(TitleGitSuspended, "Git repository {name} is suspended"),
         D::UpgradeFailed => text!(TitleUpgradeFailed, "The Hearth update failed"),
         D::UpdateRolledBack => {
             text!(TitleUpdateUndone, "The update for {name} failed and was rolled back")

@@ -2,13 +2,13 @@
 
 use axum::Json;
 use hearth_api::VERSION;
-use hearth_api::doctor::{Check, ConfirmedTime, Report};
+use hearth_api::doctor::{Check, ConfirmedTime, ISSUE_CHECK, Report};
 use hearth_api::resource::kind_by_name;
-use hearth_kinds::{HealthIssue, SYSTEM};
-use hearth_meta::Text;
+use hearth_kinds::SYSTEM;
 use hearth_wire::{AccessRequest, ApiError};
 
 use crate::diagnose::doctor::{ServerParts, check_server, confirm_clock};
+use crate::diagnose::verdict::report_with_issues;
 use crate::http::state::{Authorized, ServerAccess};
 
 pub(super) async fn run_checks(access: &ServerAccess) -> Vec<Check> {
@@ -32,23 +32,13 @@ pub(super) async fn diagnose(Authorized(access): Authorized) -> Json<Report> {
             || check.affects.iter().all(|object| super::jobs::can_read(&access, object))
     });
     state.issues.request_check();
+    let overview = super::overview::read_for(access.store(), state, access.caller());
     // A root cause may name what only admins can read.
-    if access.caller().is_allowed(&AccessRequest::resource(
-        "list",
-        ("hearth.dev", "healthissues", ""),
-        "",
-        "",
-    )) {
-        checks.extend(state.issues.list_open(access.store()).iter().filter_map(check_of_cause));
-    }
-    Json(Report { version: Some(VERSION.into()), ..checks.into() })
-}
-
-/// The other issues are among the checks already.
-fn check_of_cause(issue: &HealthIssue) -> Option<Check> {
-    let status = issue.status.as_ref().filter(|status| !status.is_of_check())?;
-    let message = Text::join([&status.title].into_iter().chain(status.plain_message()).cloned(), ": ");
-    Some(Check::warning("issue", message, status.advice.clone()).about(issue.metadata.name.as_deref()?))
+    let request = AccessRequest::resource("list", ("hearth.dev", "healthissues", ""), "", "");
+    let names_causes = access.caller().is_allowed(&request);
+    let mut report = report_with_issues(checks, &overview);
+    report.checks.retain(|check| names_causes || check.name != ISSUE_CHECK);
+    Json(Report { version: Some(VERSION.into()), ..report })
 }
 
 pub(super) async fn confirm_time(Authorized(access): Authorized) -> Result<Json<ConfirmedTime>, ApiError> {
