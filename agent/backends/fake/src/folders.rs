@@ -1,6 +1,7 @@
 //! [`Folders`] of the fake machine.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::mem::take;
 use std::path::Path;
 
 use async_trait::async_trait;
@@ -50,9 +51,22 @@ pub(crate) struct SharedFolders {
 }
 
 impl SharedFolders {
+    /// Renames a user's directory, with everything that is known about the entries in it.
     pub(crate) fn move_namespace(&mut self, namespace: &str, to: &str) {
-        let (from, to) = (format!("/var/lib/hearth/folders/{namespace}/"), format!("{to}/"));
-        self.directories = self.directories.iter().map(|path| path.replacen(&from, &to, 1)).collect();
+        let from = format!("/var/lib/hearth/folders/{namespace}/");
+        let moved = |path: String| match path.strip_prefix(&from) {
+            Some(rest) => format!("{to}/{rest}"),
+            None => path,
+        };
+        for paths in [&mut self.directories, &mut self.links, &mut self.owned_by_root] {
+            *paths = take(paths).into_iter().map(moved).collect();
+        }
+        for texts in [&mut self.files, &mut self.marks] {
+            *texts = take(texts).into_iter().map(|(path, text)| (moved(path), text)).collect();
+        }
+        for times in [&mut self.modified, &mut self.uploaded] {
+            *times = take(times).into_iter().map(|(path, time)| (moved(path), time)).collect();
+        }
     }
 
     pub(crate) fn placement(&mut self, folder: &FolderRef) -> &mut Placement {

@@ -1,7 +1,7 @@
 //! Saves the machine to a file, so that it survives a restart of the process like a real machine.
 //!
 //! The file has one state in JSON on each line, and the last one is current. The [`Tables`] grow with the number of apps,
-//! so each line after the first has only their entries that have changed.
+//! so each line after the first has only their entries that have changed. Large files are saved apart, as [`Contents`].
 
 use std::io::Write;
 use std::mem::swap;
@@ -17,6 +17,10 @@ use crate::state::State;
 use crate::table::Table;
 use crate::volumes::Instance;
 
+mod contents;
+
+use contents::Contents;
+
 /// After so many lines the file is written again from its start.
 const MAX_LINES: usize = 200;
 
@@ -30,10 +34,11 @@ impl Machine {
     /// [`BackendError::Failed`] if the file exists but cannot be read. It must not be taken for an empty machine.
     pub fn persist_to(&self, path: impl Into<PathBuf>) -> Result<(), BackendError> {
         let path = path.into();
-        let saved = load(&path).map_err(|error| {
+        let contents = Contents::next_to(&path);
+        let saved = load(&path, &contents).map_err(|error| {
             BackendError::Failed(format!("cannot read the fake machine from {}: {error}", path.display()))
         })?;
-        self.restore(saved, StateFile { path, proxy_version: 0, lines: 0 });
+        self.restore(saved, StateFile { path, contents, proxy_version: 0, lines: 0 });
         Ok(())
     }
 
@@ -43,7 +48,7 @@ impl Machine {
     }
 }
 
-fn load(path: &Path) -> std::io::Result<Option<State>> {
+fn load(path: &Path, contents: &Contents) -> std::io::Result<Option<State>> {
     let bytes = match std::fs::read(path) {
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
         read => read?,
@@ -60,11 +65,12 @@ fn load(path: &Path) -> std::io::Result<Option<State>> {
     }
     let mut state = last.ok_or(std::io::ErrorKind::UnexpectedEof)?;
     tables.exchange(&mut state);
-    Ok(Some(state))
+    contents.resolve(state).map(Some)
 }
 
 pub(crate) struct StateFile {
     path: PathBuf,
+    contents: Contents,
     /// The version of the proxy's configuration that was saved last.
     proxy_version: u64,
     /// Zero if the file has to be written again from its start.
@@ -76,17 +82,18 @@ impl StateFile {
     pub(crate) fn save(&mut self, state: &mut State) {
         let changes = Tables::take_changes(state, self.proxy_version != state.proxy.version);
         self.proxy_version = state.proxy.version;
-        let whole = changes.filter(|_| (1..MAX_LINES).contains(&self.lines)).map(|it| it.exchange(state));
-        let line = serde_json::to_string(state).unwrap_or_default() + "\n";
+        let can_append = (1..MAX_LINES).contains(&self.lines) && !self.contents.has_grown;
+        let whole = changes.filter(|_| can_append).map(|it| it.exchange(state));
+        let line = self.contents.serialize(state);
         let written = if let Some(whole) = whole {
             whole.exchange(state);
-            std::fs::File::options()
-                .append(true)
-                .open(&self.path)
-                .and_then(|mut file| file.write_all(line.as_bytes()))
+            line.and_then(|line| {
+                std::fs::File::options().append(true).open(&self.path)?.write_all(line.as_bytes())
+            })
         } else {
             self.lines = 0;
-            hearth_engine::private_file::write(&self.path, line.as_bytes())
+            line.and_then(|line| hearth_engine::private_file::write(&self.path, line.as_bytes()))
+                .map(|()| self.contents.clean_up())
         };
         self.lines = if written.is_ok() { self.lines + 1 } else { 0 };
     }

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use futures::StreamExt as _;
 use hearth_backends::containers::NewContainer;
+use hearth_backends::folders::FolderRef;
 use hearth_backends::proxy::Listeners;
 use hearth_backends::{BackendError, BackendEvent, Containers, Events, Images, Networks, Proxy, Volumes};
 use hearth_engine::{Clock, ManualClock};
@@ -234,6 +235,26 @@ async fn persisted_machine_is_current_after_each_change() {
     assert_saved();
     first.docker_rm("web");
     assert_saved();
+}
+
+#[tokio::test]
+async fn large_file_is_persisted_once_outside_the_state() {
+    let folder = TempDir::new().unwrap();
+    let file = folder.path().join("machine.json");
+    let (first, _) = machine();
+    first.persist_to(&file).unwrap();
+    let media = FolderRef { namespace: "household".into(), name: "media".into(), path: None };
+    for blocks in 1..=4 {
+        first.write_to_folder(&media, "video", &"x".repeat(blocks * 300_000));
+    }
+    first.write_to_folder(&media, "note", "\u{f8fe}0");
+    run(&first, "web").await;
+    assert!(std::fs::metadata(&file).unwrap().len() < 300_000);
+    assert_eq!(std::fs::read_dir(folder.path().join("machine.contents")).unwrap().count(), 2);
+
+    let (second, _) = machine();
+    second.persist_to(&file).unwrap();
+    assert!(second.folder_files() == first.folder_files());
 }
 
 #[tokio::test]
