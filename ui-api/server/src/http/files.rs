@@ -31,6 +31,7 @@ mod phone_backups;
 mod place;
 mod progress;
 mod query;
+mod room;
 pub(super) mod share;
 mod shares;
 mod smb_blocks;
@@ -82,7 +83,7 @@ pub(super) fn routes(
         .endpoint::<api::ListSmbBlocks, _>(smb_blocks::list)
         .endpoint::<api::UnblockSmbAddress, _>(smb_blocks::unblock)
         .endpoint::<api::ProposeTimeMachineSize, _>(shares::propose_size)
-        .layer((Extension(tickets), caches.clone()))
+        .layer((Extension(tickets), Extension(room::Reservations::default()), caches.clone()))
         .merge(versions::routes())
         .merge(links.own_routes());
     (own, links.visitor_routes().layer(caches))

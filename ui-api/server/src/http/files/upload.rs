@@ -1,14 +1,14 @@
 //! Receives a file whole or in pieces, and moves it to its place once it is complete.
 //!
-//! An upload is named by its user, path, size and time, and the disk says how far it has come. So the server keeps
+//! An upload is named by its user, path, size and time, and the disk says how far it has come. So the server saves
 //! nothing, and the same file continues after a lost connection, a closed tab or a restart.
 
 use std::time::Duration;
 
-use axum::Json;
 use axum::body::Body;
 use axum::extract::Query;
 use axum::http::StatusCode;
+use axum::{Extension, Json};
 use futures::{StreamExt as _, TryFutureExt as _};
 use hearth_api::files::{FileUpload, IfExists, UploadQuery};
 use hearth_backends::BackendError;
@@ -21,6 +21,7 @@ use tokio::task::JoinSet;
 use super::changes::check_new;
 use super::place::{Place, check_replaceable, with_name};
 use super::progress;
+use super::room::{Reservation, Reservations, Room};
 use super::share::{OpenShare, Writable};
 use crate::credentials::fingerprint;
 use crate::files::refusal;
@@ -31,7 +32,7 @@ const TIME_TOLERANCE: u64 = 2;
 const WAITING_BLOCKS: usize = 2;
 /// Browsers see no answer while they still send, so a refused body is read for this long. That is enough for a piece.
 pub(super) const DISCARD_TIME: Duration = Duration::from_secs(10);
-/// Of several uploads that fit only one by one, some stop early enough for the others to finish.
+/// Apps may fill the disk during an upload.
 const CHECK_ROOM_EVERY_BYTES: u64 = 16 << 20;
 
 /// The file's place, and where it grows.
@@ -59,22 +60,9 @@ fn complete(query: &UploadQuery, path: &FilePath) -> Json<FileUpload> {
     })
 }
 
-/// A file must neither fill the disk for all others nor cause a purge of the recycle bins. If the room is unknown, the
-/// writing decides.
-async fn lacks_room(query: &UploadQuery, share: &OpenShare, unfinished: &FileRef) -> bool {
-    let files = &share.backends.files;
-    let Ok(space) = files.shared_space(unfinished).await else { return false };
-    if !space.risks_purge(query.bytes) {
-        return false;
-    }
-    let Ok(part) = files.inspect(unfinished).await else { return false };
-    let rest = query.bytes.saturating_sub(part.map_or(0, |it| it.bytes));
-    rest > space.free_bytes
-        || rest > 0 && space.risks_purge(rest) && files.has_deleted_files(unfinished).await == Ok(true)
-}
-
 pub(super) async fn show(
     Writable(share): Writable,
+    Extension(reservations): Extension<Reservations>,
     Query(query): Query<UploadQuery>,
 ) -> Result<Json<FileUpload>, ApiError> {
     let (target, unfinished) = locate(&query, &share)?;
@@ -83,22 +71,29 @@ pub(super) async fn show(
         return Ok(complete(&query, &target.path));
     }
     let received_bytes = progress::load(&share, &unfinished).await.map_err(refusal_to_continue)?;
-    let lacks_room = lacks_room(&query, &share, &unfinished).await;
+    let lacks_room = reservations.lacks_room(&Room { share: &share, part: &unfinished, bytes: query.bytes }).await;
     Ok(Json(FileUpload { received_bytes, path: None, is_name_taken: existing.is_some(), lacks_room }))
 }
 
 pub(super) async fn discard(
     Writable(share): Writable,
+    Extension(reservations): Extension<Reservations>,
     Query(query): Query<UploadQuery>,
 ) -> Result<StatusCode, ApiError> {
     let (_, unfinished) = locate(&query, &share)?;
-    progress::remove(&share, &unfinished).await.map_err(refusal)?;
-    share.backends.file_changes.remove(&unfinished).await.map_err(refusal)?;
+    reservations.release(&Room { share: &share, part: &unfinished, bytes: query.bytes });
+    remove_part(&share, &unfinished).await.map_err(refusal)?;
     Ok(StatusCode::NO_CONTENT)
+}
+
+async fn remove_part(share: &OpenShare, unfinished: &FileRef) -> Result<(), BackendError> {
+    progress::remove(share, unfinished).await?;
+    share.backends.file_changes.remove(unfinished).await
 }
 
 pub(super) async fn receive(
     Writable(share): Writable,
+    Extension(reservations): Extension<Reservations>,
     Query(query): Query<UploadQuery>,
     body: Body,
 ) -> Result<Json<FileUpload>, ApiError> {
@@ -106,7 +101,7 @@ pub(super) async fn receive(
     // In the connection's own task, each small part of the body would wake a second thread.
     let mut reader = JoinSet::new();
     reader.spawn(split(body, sender));
-    let answer = Box::pin(store(&share, &query, blocks)).await;
+    let answer = Box::pin(store(&share, &query, &reservations, blocks)).await;
     let _ = tokio::time::timeout(DISCARD_TIME, reader.join_next()).await;
     answer
 }
@@ -142,6 +137,7 @@ pub(super) async fn split(body: Body, sender: mpsc::Sender<Result<Vec<u8>, ApiEr
 async fn store(
     share: &OpenShare,
     query: &UploadQuery,
+    reservations: &Reservations,
     blocks: mpsc::Receiver<Result<Vec<u8>, ApiError>>,
 ) -> Result<Json<FileUpload>, ApiError> {
     let ((target, unfinished), changes) = (locate(query, share)?, &share.backends.file_changes);
@@ -161,23 +157,30 @@ async fn store(
             ),
         ));
     }
-    if lacks_room(query, share, &unfinished).await {
-        return Err(no_room());
-    }
+    let room = Room { share, part: &unfinished, bytes: query.bytes };
+    let reservation = reservations.reserve(&room, query.offset).await.ok_or_else(no_room)?;
     if existing.is_some() && query.if_exists == IfExists::Replace && !query.permanently {
         check_replaceable(share, &target, Some(query.bytes.saturating_sub(query.offset))).await?;
     }
     let (written, ends) = watch::channel(query.offset);
     let save = |bytes| progress::save(share, &unfinished, bytes).map_err(refusal);
-    let ((offset, interruption), ()) = tokio::try_join!(
-        write_blocks(share, query, &unfinished, blocks, written),
+    let result = tokio::try_join!(
+        write_blocks(&room, query.offset, &reservation, blocks, written),
         progress::save_regularly(query.offset, ends, save),
-    )?;
+    );
+    // Users cannot see or delete the part, which would keep the disk full for a week.
+    if result.as_ref().is_err_and(|error| error.status_code() == StatusCode::INSUFFICIENT_STORAGE)
+        && let Err(error) = remove_part(share, &unfinished).await
+    {
+        tracing::debug!(%error, "cannot remove an upload that did not fit; it is removed after a week");
+    }
+    let ((offset, interruption), ()) = result?;
     if let Some(error) = interruption {
         return save(offset).await.and(Err(error));
     }
     if offset < query.bytes {
         save(offset).await?;
+        reservation.pause(share.store().clock().elapsed());
         return Ok(Json(FileUpload {
             received_bytes: offset,
             path: None,
@@ -199,27 +202,28 @@ async fn store(
 
 /// Writes the blocks and reports each new end. Returns the last one, and why it stopped if it can continue from there.
 async fn write_blocks(
-    share: &OpenShare,
-    query: &UploadQuery,
-    unfinished: &FileRef,
+    room: &Room<'_>,
+    mut offset: u64,
+    reservation: &Reservation,
     mut blocks: mpsc::Receiver<Result<Vec<u8>, ApiError>>,
     written: watch::Sender<u64>,
 ) -> Result<(u64, Option<ApiError>), ApiError> {
-    let mut offset = query.offset;
+    let Room { share, part: unfinished, bytes } = *room;
     while let Some(block) = blocks.recv().await {
         let block = match block {
             Ok(block) => block,
             Err(error) => return Ok((offset, Some(error))),
         };
-        let end = offset.checked_add(block.len() as u64).filter(|end| *end <= query.bytes);
-        let end = end.ok_or_else(|| wrong_size(query.bytes))?;
+        let end = offset.checked_add(block.len() as u64).filter(|end| *end <= bytes);
+        let end = end.ok_or_else(|| wrong_size(bytes))?;
         share.check_writable()?;
         share.backends.file_changes.write(unfinished, offset, block).await.map_err(refusal_to_continue)?;
         let is_check_due = offset / CHECK_ROOM_EVERY_BYTES != end / CHECK_ROOM_EVERY_BYTES;
         offset = end;
         written.send_replace(offset);
-        if is_check_due && lacks_room(query, share, unfinished).await {
-            return Ok((offset, Some(no_room())));
+        reservation.shrink_to(bytes - offset);
+        if is_check_due && room.is_lacking(0).await {
+            return Err(no_room());
         }
     }
     Ok((offset, None))

@@ -129,6 +129,27 @@ async fn file_larger_than_the_free_space_is_refused_at_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn one_of_four_uploads_gets_the_room_for_one() {
+    let home = Household::start().await;
+    let anna = join(&home, "anna", "Member").await;
+    // The fake disk has 512 GiB free.
+    let files = ["a", "b", "c", "d"].map(|name| format!("path={name}&bytes={}&modified=50", 300_u64 << 30));
+    let answers = futures::future::join_all(files.iter().map(|file| put(&anna, file, "abc"))).await;
+    let (admitted, refused): (Vec<_>, Vec<_>) = files.iter().zip(&answers).partition(|(_, it)| it.code == 200);
+    assert_eq!((admitted.len(), refused.len()), (1, 3));
+    for (file, answer) in &refused {
+        let state = ok(anna.get(&format!("{FILES}/anna/upload?{file}")).await);
+        assert_eq!(answer.code, 507);
+        assert_eq!((&state["lacksRoom"], &state["receivedBytes"]), (&json!(true), &json!(0)));
+    }
+    ok(upload(&anna, "small", "abc").await);
+    let (first, next) = (admitted[0].0, refused[0].0);
+    assert_eq!(ok(put(&anna, &format!("{first}&offset=3"), "def").await)["receivedBytes"], 6);
+    anna.send(Method::DELETE, &format!("{FILES}/anna/upload?{first}"), &[], String::new()).await;
+    assert_eq!(ok(put(&anna, next, "abc").await)["receivedBytes"], 3);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn nothing_is_replaced_without_a_recycle_bin() {
     let home = Household::start().await;
     let anna = join(&home, "anna", "Member").await;
