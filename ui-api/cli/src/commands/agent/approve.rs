@@ -153,15 +153,25 @@ fn object_name(Grant { object, .. }: &Grant) -> String {
 
 /// The server chose the text. As one line of ASCII, it can neither hide a part of itself nor imitate other letters.
 fn describe(grant: &Grant) -> String {
-    let text = format!("{}: {}", object_name(grant), grant.sentence()).escape_default().to_string();
-    text.replace("  ", " \\u{20}")
+    escape(&format!("{}: {}", object_name(grant), grant.sentence()))
+}
+
+fn escape(text: &str) -> String {
+    let escaped = |it: char| if matches!(it, '\'' | '"') { it.to_string() } else { it.escape_default().to_string() };
+    String::from_iter(text.chars().map(escaped)).replace("  ", " \\u{20}")
 }
 
 #[cfg(test)]
 mod tests {
     use serde_json::{from_value, json};
 
-    use super::{Exit, Grant, select};
+    use super::{Exit, Grant, escape, select};
+
+    #[test]
+    fn escapes_what_could_mislead_but_no_quotes() {
+        assert_eq!(escape("the server's \"disk\""), "the server's \"disk\"");
+        assert_eq!(escape("a\n\u{430}  \\"), r"a\n\u{430} \u{20}\\");
+    }
 
     #[test]
     fn namespace_may_be_left_out_unless_that_is_ambiguous() {
