@@ -5,15 +5,15 @@ use std::time::Duration;
 use clap::Args;
 use hearth_kinds::BackupSpec;
 use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, Run};
-use hearth_meta::Reason;
 use hearth_meta::quantity::format_size;
+use hearth_meta::{Reason, duration};
 use http::Method;
 use serde_json::{Value, json};
 
 use super::{KINDS_PATH, TargetChoice, lost_disk, parse_item, show};
 use crate::client::{ApiObject, Client, JSON, parse_answer, parse_object};
 use crate::exit::{Exit, Failure, Outcome};
-use crate::output::Output;
+use crate::output::{Output, Style, paint};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
@@ -98,6 +98,8 @@ pub(in crate::commands) async fn follow_run(
             let newer = item.source.iter().flat_map(|source| &source.passed_over);
             newer.for_each(|newer| out.note(&format!("{}: skipped {newer}", item.item)));
             item.warnings.iter().for_each(|warning| out.note(&format!("warning: {}: {warning}", item.item)));
+            let verb = if kind == "restore" { "restored" } else { "backed up" };
+            item.left_out.iter().for_each(|part| out.note(&format!("  not {verb}: {part}")));
             reported += 1;
         }
         if run.is_finished() {
@@ -144,13 +146,7 @@ fn describe(item: &ItemStatus) -> String {
 }
 
 fn conclude(run: &Run, kind: &str, name: &str, out: &Output) -> Outcome {
-    let of_items =
-        run.items.iter().flat_map(|item| item.left_out.iter().map(move |it| format!("{}: {it}", item.item)));
-    run.left_out
-        .iter()
-        .map(ToString::to_string)
-        .chain(of_items)
-        .for_each(|what| out.note(&format!("skipped {what}")));
+    run.left_out.iter().for_each(|what| out.note(&format!("skipped {what}")));
     if let Some(kept) = run.kept_files.as_ref().map(super::discard::describe) {
         out.note(&format!("kept {kept}; to free that space, run `hearth backup discard {name}`"));
     }
@@ -158,7 +154,43 @@ fn conclude(run: &Run, kind: &str, name: &str, out: &Output) -> Outcome {
     let problem = match (run.problem(), run.items.iter().find(|item| item.phase == ItemPhase::NotStarted)) {
         (Some(problem), _) => format!("the {kind} failed: {problem}"),
         (None, Some(item)) => format!("{} was restored, but has not started", item.item),
-        (None, None) => return Ok(Exit::Done),
+        (None, None) => {
+            out.line(&format!("{kind}/{name} {} {}", paint(Style::Success, out.symbol("✓")), summarize(run)));
+            return Ok(Exit::Done);
+        }
     };
     Err(Failure::new(Exit::Unhealthy, problem).hint(format!("see `hearth describe {kind}/{name}`")))
+}
+
+/// `Finished after 12s: 2 items, 95 MB`.
+fn summarize(run: &Run) -> String {
+    let times = run.started_at.as_ref().zip(run.finished_at.as_ref());
+    let seconds = times.map(|(start, end)| end.0.duration_since(start.0).as_secs());
+    let elapsed = seconds.map(|it| format!(" after {}", duration::format(it.max(0)))).unwrap_or_default();
+    let bytes = run.items.iter().filter_map(|item| item.bytes).reduce(i64::saturating_add);
+    let size = bytes.map(|bytes| format!(", {}", format_size(bytes.unsigned_abs()))).unwrap_or_default();
+    let count = run.items.len();
+    format!("Finished{elapsed}: {count} {}{size}", if count == 1 { "item" } else { "items" })
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{from_value, json};
+
+    use super::{Output, conclude};
+
+    #[test]
+    fn last_line_is_the_result() {
+        let run = json!({
+            "phase": "Succeeded", "startedAt": "2026-03-01T12:00:00Z", "finishedAt": "2026-03-01T12:00:12Z",
+            "items": [
+                { "item": "home", "phase": "Succeeded" },
+                { "item": "app/notes", "phase": "Succeeded", "bytes": 95_000_000, "leftOut": ["cache"] },
+            ],
+        });
+        let (out, captured) = Output::captured(None);
+        assert!(conclude(&from_value(run).unwrap(), "backup", "usb-1", &out).is_ok());
+        assert_eq!(captured.stdout(), "backup/usb-1 ✓ Finished after 12s: 2 items, 95 MB\n");
+        assert_eq!(captured.stderr(), "");
+    }
 }
