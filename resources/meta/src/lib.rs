@@ -6,6 +6,7 @@
 //!   The server computes them once, so that all clients show the same.
 //! - [`mod@text`]: sentences for users, with the codes by which clients translate them.
 //! - [`problem`], [`schema`], [`name`], [`quantity`], [`duration`]: validation of input.
+//! - [`local_time`]: times in the time zone of their reader.
 //! - [`labels`]: the labels, annotations and finalizers that Hearth sets.
 //! - [`members`]: what users who are no admins may change.
 //! - [`migration`]: how objects that were stored in an older format are rewritten.
@@ -34,6 +35,7 @@ pub mod orphans;
 pub mod path;
 pub mod quantity;
 pub mod duration;
+pub mod local_time;
 pub mod labels;
 pub mod members;
 pub mod migration;

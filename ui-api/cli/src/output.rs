@@ -4,17 +4,19 @@
 //! `TERM=dumb` and pipes, and on for `--color always` and `CLICOLOR_FORCE`.
 //!
 //! Control characters in texts from outside are printed as visible text (`printable`). Only documents and logs reach a
-//! pipe unchanged, since programs read them.
+//! pipe unchanged, since programs read them. Times in all other text are printed in the local time zone.
 
 use std::io::{IsTerminal, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use clap::ValueEnum;
-use hearth_meta::{Reason, Summary};
+use hearth_meta::local_time::{self, TimeZone};
+use hearth_meta::{Reason, Summary, Timestamp};
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr;
 
+pub(crate) mod bar;
 pub(crate) mod caret;
 mod causes;
 pub(crate) mod differences;
@@ -129,6 +131,7 @@ struct Inner {
     /// Whether users read standard output, and not a program.
     is_terminal: bool,
     ascii: bool,
+    time_zone: TimeZone,
     width: Option<usize>,
     height: Option<usize>,
     live: bool,
@@ -159,6 +162,7 @@ impl Output {
             stdout: Mutex::new(Box::new(out)),
             stderr: Mutex::new(Box::new(err)),
             ascii: !has_utf8_locale(),
+            time_zone: hearth_server::app_settings::load_local_time_zone(),
             width: size.map(|(width, _)| usize::from(width.0)),
             height: size.map(|(_, height)| usize::from(height.0)),
             live: out_is_terminal && err_is_terminal && !is_dumb,
@@ -187,6 +191,7 @@ impl Output {
             color_stderr: false,
             is_terminal: width.is_some(),
             ascii: false,
+            time_zone: TimeZone::UTC,
             width,
             height,
             live: height.is_some(),
@@ -206,7 +211,7 @@ impl Output {
         if self.document.as_ref().is_some_and(|document| lock(document).replaces_lines) {
             return;
         }
-        let text = one_line(text);
+        let text = one_line(&self.localize(text));
         if self.data_to_stderr {
             return self.note(&text);
         }
@@ -266,7 +271,7 @@ impl Output {
 
     /// Writes an important message, also with `--quiet`.
     pub fn message(&self, text: &str) {
-        let text = printable(text, self.inner.color_stderr);
+        let text = printable(&self.localize(text), self.inner.color_stderr);
         let mut err = lock(&self.inner.stderr);
         // There is no place to report that standard error is closed.
         let _ = writeln!(err, "{text}").and_then(|()| err.flush());
@@ -316,9 +321,30 @@ impl Output {
 
     /// Wraps a text at the terminal's width minus a margin. Pipes get one line.
     pub fn wrap(&self, text: &str, margin: usize) -> Vec<String> {
-        self.inner
-            .width
-            .map_or_else(|| vec![text.to_owned()], |width| wrap(text, width.saturating_sub(margin)))
+        let text = self.localize(text);
+        match self.inner.width {
+            Some(width) => wrap(&text, width.saturating_sub(margin)),
+            None => vec![text],
+        }
+    }
+
+    /// A time that stands alone, as in a table.
+    pub(crate) fn time(&self, time: Timestamp) -> String {
+        local_time::format(time, &self.inner.time_zone)
+    }
+
+    /// The same for a time in RFC 3339. Other texts are returned unchanged.
+    pub(crate) fn parsed_time(&self, text: &str) -> String {
+        text.parse().map_or_else(|_| text.to_owned(), |time| self.time(time))
+    }
+
+    /// The local date of a time.
+    pub(crate) fn date(&self, time: Timestamp) -> String {
+        time.to_zoned(self.inner.time_zone.clone()).date().to_string()
+    }
+
+    fn localize(&self, text: &str) -> String {
+        local_time::localize(text, &self.inner.time_zone)
     }
 
     /// A sentence as lines that fit the terminal. All but the first are indented.
@@ -470,6 +496,16 @@ mod tests {
             output.line(text);
             assert_eq!(captured.stdout(), expected);
         }
+    }
+
+    #[test]
+    fn only_documents_keep_raw_times() {
+        let (output, captured) = Output::captured(None);
+        let (raw, local) = ("until 2026-03-01T12:31:01Z\n", "until 2026-03-01 12:31 UTC\n");
+        output.data(raw);
+        output.line(raw.trim_end());
+        output.note(raw.trim_end());
+        assert_eq!((captured.stdout(), captured.stderr().as_str()), (format!("{raw}{local}"), local));
     }
 
     #[test]

@@ -31,7 +31,7 @@ pub(crate) fn load_time_zone(config: &Config) -> TimeZone {
 }
 
 /// The zone of the computer that runs the server, also if its machine is simulated.
-pub(crate) fn load_local_time_zone() -> TimeZone {
+pub fn load_local_time_zone() -> TimeZone {
     time_zone().map_or(TimeZone::UTC, |name| load_zone(&name))
 }
 

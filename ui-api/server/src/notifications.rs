@@ -127,7 +127,7 @@ impl Notifier {
 
     /// Sends a message as every other is sent, but also in quiet hours.
     pub(crate) async fn test(&self, channel: &NotificationChannel) -> TestOutcome {
-        if !self.begin_test(channel.namespace().unwrap_or_default()) {
+        if !self.wait_for_test_turn(channel.namespace().unwrap_or_default()).await {
             return TestOutcome::TooSoon;
         }
         if let Err(failure) = self.send(channel, &Message::test(self.store.clock().now())).await {
@@ -145,7 +145,7 @@ impl Notifier {
             Ok(password) => password,
             Err(problem) => return TestOutcome::Failed(problem.to_string()),
         };
-        if !self.begin_test(SYSTEM.to_owned()) {
+        if !self.wait_for_test_turn(SYSTEM.to_owned()).await {
             return TestOutcome::TooSoon;
         }
         let (message, link) = (Message::mail_server_test(self.store.clock().now()), self.link_to("settings"));
@@ -153,13 +153,23 @@ impl Notifier {
         sent.map_or_else(TestOutcome::Failed, |()| TestOutcome::Delivered)
     }
 
-    /// `false` if the last test in this namespace was too recent.
-    fn begin_test(&self, namespace: String) -> bool {
-        let (elapsed, mut state) = (self.store.clock().elapsed(), self.lock());
-        state.tested_at.retain(|_, at| elapsed < *at + TEST_INTERVAL);
-        let is_allowed = !state.tested_at.contains_key(&namespace);
-        state.tested_at.entry(namespace).or_insert(elapsed);
-        is_allowed
+    /// A test that follows another too closely waits. Returns `false` if a test in this namespace is waiting already.
+    async fn wait_for_test_turn(&self, namespace: String) -> bool {
+        let wait = {
+            let (elapsed, mut state) = (self.store.clock().elapsed(), self.lock());
+            state.tested_at.retain(|_, at| elapsed < *at + TEST_INTERVAL);
+            let wait = match state.tested_at.get(&namespace) {
+                None => Duration::ZERO,
+                Some(last) if *last > elapsed => return false,
+                Some(last) => (*last + TEST_INTERVAL).saturating_sub(elapsed),
+            };
+            state.tested_at.insert(namespace, elapsed + wait);
+            wait
+        };
+        if !wait.is_zero() {
+            self.store.clock().sleep(wait).await;
+        }
+        true
     }
 
     async fn serve(&self, object: &Object) {
@@ -220,7 +230,7 @@ impl Notifier {
             return Some(self.send(channel, &Message::recovery(now)).await);
         }
         for batch in notices.chunks(if notices.len() > MAX_SEPARATE { notices.len() } else { 1 }) {
-            if let Err(failure) = self.send(channel, &Message::of(batch)).await {
+            if let Err(failure) = self.send(channel, &Message::of(batch, &self.time_zone)).await {
                 return Some(Err(failure));
             }
             batch.iter().for_each(|notice: &Notice| notice.record_in(&mut progress.status.reported));

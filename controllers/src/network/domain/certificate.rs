@@ -89,8 +89,8 @@ fn plan_order(finding: Finding, desired: &Desired<Domain>, observed: &DomainObse
     {
         let advice = text!(
             NextAttemptAt,
-            "Hearth will retry at {time} UTC",
-            time = pause.until.0.strftime("%Y-%m-%d %H:%M").to_string()
+            "Hearth will retry at {time}",
+            time = pause.until.0
         );
         return finding.found(Failed, pause.message.clone()).advise(advice).again_at(pause.until.0);
     }

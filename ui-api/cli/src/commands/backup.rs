@@ -27,7 +27,6 @@ mod status;
 
 pub(super) use nas_question::WritableFolders;
 pub(super) use run::follow_run;
-pub(super) use show::seconds;
 pub(super) use status::{Placement, last_backup, load_safety, print_safety};
 
 const KINDS_PATH: &str = "/apis/hearth.dev/v1";

@@ -153,8 +153,7 @@ fn print_heading(change: &Change, object: Option<ObjectRef>, client: &Client, ou
         "delete" => "deletion requested",
         other => other,
     };
-    let time = at.split('.').next().unwrap_or_default().trim_end_matches('Z');
-    out.line(&format!("{subject}  {verb} by {actor} ({source}), {} ago at {time}Z", age(at, client.now())));
+    out.line(&format!("{subject}  {verb} by {actor} ({source}), {} ago at {at}", age(at, client.now())));
 }
 
 /// One changed field. The first generation has no previous values to show.

@@ -150,7 +150,7 @@ async fn create(args: Create, client: &Client, out: &Output) -> Result<(), Failu
 fn describe_expiry(name: &str, expires_at: Option<Time>, client: &Client) -> String {
     let Some(Time(end)) = expires_at else { return format!("{name} never expires.") };
     let verb = if end <= client.now() { "expired" } else { "expires" };
-    format!("{name} {verb} on {}.", end.strftime("%Y-%m-%d at %H:%M UTC"))
+    format!("{name} {verb} on {end}.")
 }
 
 fn print_link(answer: RawResponse<NewLink>, client: &Client, out: &Output) -> Result<(), Failure> {
@@ -242,7 +242,7 @@ async fn list(client: &Client, out: &Output) -> Result<(), Failure> {
             ),
             match spec.expires_at {
                 Some(end) if end.0 <= client.now() => "expired".to_owned(),
-                Some(end) => end.0.to_string(),
+                Some(end) => out.time(end.0),
                 None => "never".to_owned(),
             },
             status.map_or(0, |status| status.visits).to_string(),

@@ -275,7 +275,7 @@ fn show(access: &RemoteAccess, out: &Output) -> Exit {
         status.tailscale
     {
         out.line(&format!("Tailscale: {state:?}"));
-        let expiry = key_expires_at.map(|time| time.0.strftime("%Y-%m-%d").to_string());
+        let expiry = key_expires_at.map(|time| out.date(time.0));
         for (label, value) in
             [("sign in:", sign_in_url), ("name:", name), ("address:", address), ("expires:", expiry)]
         {

@@ -117,10 +117,13 @@ impl Table {
     }
 
     fn lines_within(&self, out: &Output, width: Option<usize>) -> Vec<String> {
-        let widths = self.widths(width);
+        // Before the columns are measured, since a local time has another length.
+        let mut table = self.clone();
+        table.rows.iter_mut().flat_map(|row| &mut row.cells).for_each(|cell| *cell = out.localize(cell));
+        let widths = table.widths(width);
         let heading = format_row(&self.headings, &widths, out);
         std::iter::once(paint(Style::Dim, &heading))
-            .chain(self.rows.iter().map(|row| format_row(&row.cells_for(out), &widths, out)))
+            .chain(table.rows.iter().map(|row| format_row(&row.cells_for(out), &widths, out)))
             .collect()
     }
 

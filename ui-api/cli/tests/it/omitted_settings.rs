@@ -47,7 +47,8 @@ async fn channel_keeps_its_account_and_quiet_hours() {
     spec["ntfy"] = json!({ "urlSecret": "notify-phone.url" });
     for topic in ["new", "newer"] {
         let text = run(&server, &format!("notify add phone --ntfy http://{address}/{topic}")).await;
-        assert!(text.contains("saved channel/phone"), "{text}");
+        // The second test message follows the first at once, and is attempted too.
+        assert!(text.contains("saved channel/phone") && text.contains("was not delivered"), "{text}");
         assert_eq!(read(&server, "channel/phone").await["spec"], spec);
     }
     // The token is neither sent to another server nor deleted.

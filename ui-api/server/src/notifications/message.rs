@@ -8,6 +8,7 @@ use hearth_engine::controller::spec_hash;
 use hearth_kinds::HealthIssueStatus;
 use hearth_kinds::health_issue::Severity;
 use hearth_kinds::notification_channel::OUTAGE_SEVERITY;
+use hearth_meta::local_time::{TimeZone, localize};
 use hearth_meta::{ObjectRef, Time, Timestamp};
 use serde::Serialize;
 
@@ -104,15 +105,16 @@ impl Message {
     }
 
     /// `notices` is not empty, and has the worst first.
-    pub(super) fn of(notices: &[Notice]) -> Self {
+    pub(super) fn of(notices: &[Notice], zone: &TimeZone) -> Self {
         let issues = Vec::from_iter(notices.iter().map(NamedIssue::of));
-        let (title, mut message) = match notices {
+        let (title, message) = match notices {
             [only] => (headline(only), details(only)),
             _ => {
                 let lines = notices.iter().map(|notice| format!("- {}\n", headline(notice)));
                 (format!("{}, and {} more", headline(&notices[0]), notices.len() - 1), lines.collect())
             }
         };
+        let (title, mut message) = (localize(&title, zone), localize(&message, zone));
         message.truncate(message.floor_char_boundary(MAX_TEXT_BYTES));
         let recurrences = Vec::from_iter(notices.iter().map(|notice| notice.issue.recurrences));
         let (event, severity) = (issues[0].event, issues[0].severity);

@@ -143,7 +143,7 @@ pub fn describe_findings(status: &BackupTargetStatus) -> Vec<(Reason, Text)> {
             BackupDatedInFuture,
             "Backup {backup} is dated {date}, which is in the future. Either the clock is behind now, or it was ahead when \
              the backup was made",
-            date = time.0.strftime("%Y-%m-%d %H:%M UTC").to_string()
+            date = time.0
         );
         (Reason::BackupDatedInFuture, message)
     });

@@ -8,7 +8,6 @@ use hearth_api::endpoints::backups::{ListBackupFiles, ListBackups, ShowRestoreCh
 use hearth_kinds::RestoreSpec;
 use hearth_kinds::backup::{FileChanges, Item};
 use hearth_kinds::restore_source::describe_machine;
-use hearth_meta::Timestamp;
 use hearth_meta::quantity::format_size;
 use serde_json::json;
 
@@ -71,8 +70,8 @@ pub(super) async fn run(args: Show, client: &Client, out: &Output) -> Outcome {
         out.note("the directory has too many entries to list them all");
     }
     let rows = directory.entries.iter().map(|entry| match entry.is_directory {
-        true => vec![seconds(&entry.modified_at), "-".into(), format!("{}/", entry.name)],
-        false => vec![seconds(&entry.modified_at), format_size(entry.bytes), entry.name.clone()],
+        true => vec![out.parsed_time(&entry.modified_at), "-".into(), format!("{}/", entry.name)],
+        false => vec![out.parsed_time(&entry.modified_at), format_size(entry.bytes), entry.name.clone()],
     });
     print(&["MODIFIED", "SIZE", "NAME"], rows, out)
 }
@@ -83,7 +82,7 @@ fn print_backups(backups: &[SavedBackup], out: &Output) -> Outcome {
         let bytes = it.items.iter().map(|item| item.bytes).sum();
         let changes = it.items.iter().filter_map(|item| item.changes).map(count).reduce(|a, b| a + b);
         let changes = changes.map_or("-".into(), |count| count.to_string());
-        let (time, items) = (seconds(&it.time), it.items.len().to_string());
+        let (time, items) = (out.parsed_time(&it.time), it.items.len().to_string());
         vec![
             it.name.clone(),
             time,
@@ -106,7 +105,7 @@ fn print_items(backup: &SavedBackup, out: &Output) -> Outcome {
     out.note(&format!(
         "backup {} from {}, created by {}",
         backup.name,
-        seconds(&backup.time),
+        backup.time,
         describe_maker(backup)
     ));
     let row = |it: &SavedBackupItem| {
@@ -167,8 +166,4 @@ pub(super) fn print(headings: &[&str], rows: impl Iterator<Item = Vec<String>>, 
         false => table.lines(out).iter().for_each(|line| out.line(line)),
     }
     Ok(Exit::Done)
-}
-
-pub(in crate::commands) fn seconds(time: &str) -> String {
-    time.parse::<Timestamp>().map_or_else(|_| time.to_owned(), |time| format!("{time:.0}"))
 }

@@ -9,7 +9,6 @@ use hearth_api::endpoints::backups::{DownloadBackup, ListStoreCopies};
 use hearth_api::recover::StoreCopy;
 use hearth_engine::store::{CopyInfo, OpenError, copy_offline, verify};
 use hearth_engine::{Clock, SystemClock};
-use hearth_meta::Timestamp;
 use hearth_meta::quantity::format_size;
 use hearth_server::recover::backup::{self, BackupArchive, Manifest, RestoreSource, file_name, unpack};
 use serde_json::json;
@@ -173,12 +172,12 @@ fn print_list(sources: &[RestoreSource], out: &Output) -> Outcome {
         out.note("no backups found");
         return Ok(Exit::Done);
     }
-    out.line("TIME                  KIND    VERSION     SIZE  FILE");
+    out.line("TIME                   KIND    VERSION     SIZE  FILE");
     for source in sources {
-        let time = Timestamp::from_second(source.at.as_second()).unwrap_or(source.at).to_string();
+        let time = out.time(source.at);
         let size = format_size(source.bytes);
         let (kind, version) = (source.kind, source.resource_version);
-        out.line(&format!("{time:<22}{kind:<7}{version:>8}{size:>9}  {}", source.path.display()));
+        out.line(&format!("{time:<23}{kind:<7}{version:>8}{size:>9}  {}", source.path.display()));
     }
     Ok(Exit::Done)
 }

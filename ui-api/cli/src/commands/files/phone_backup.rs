@@ -9,7 +9,6 @@ use serde_json::json;
 
 use super::split;
 use crate::client::Client;
-use crate::commands::backup::seconds;
 use crate::exit::Failure;
 use crate::output::Output;
 
@@ -84,7 +83,7 @@ fn print(backup: &PhoneBackup, out: &Output) {
         ("Share", backup.share.clone()),
         ("Folder", backup.path.clone()),
         ("Status", format!("{state}{obstacle}")),
-        ("Last upload", backup.last_upload_at.as_deref().map_or("-".into(), seconds)),
+        ("Last upload", backup.last_upload_at.as_deref().map_or("-".into(), |time| out.parsed_time(time))),
         ("Warning", warning),
     ] {
         out.line(&format!("{label:<13}{value}"));

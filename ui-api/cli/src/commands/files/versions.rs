@@ -15,7 +15,6 @@ use serde_json::json;
 
 use super::split;
 use crate::client::Client;
-use crate::commands::backup::seconds;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 use crate::output::table::Table;
@@ -91,8 +90,8 @@ fn print(all: &FileVersions, out: &Output) {
     let mut table = Table::new(&["VERSION", "BACKED UP", "SIZE", "MODIFIED"]);
     for it in &all.items {
         let size = if it.is_folder { "-".into() } else { format_size(it.bytes) };
-        let changed = it.modified_at.as_deref().map_or("-".into(), seconds);
-        table.push(vec![short(it).into(), seconds(&it.backed_up_at), size, changed]);
+        let changed = it.modified_at.as_deref().map_or("-".into(), |time| out.parsed_time(time));
+        table.push(vec![short(it).into(), out.parsed_time(&it.backed_up_at), size, changed]);
     }
     if table.is_empty() {
         return out.note("not found in any backup");
@@ -134,7 +133,7 @@ async fn bring_back(path: &str, chosen: &FileVersion, client: &Client, out: &Out
     }
     let problem = match restore.state {
         VersionRestoreState::Done => {
-            out.line(&format!("restored {path} from {}", seconds(&chosen.backed_up_at)));
+            out.line(&format!("restored {path} from {}", out.parsed_time(&chosen.backed_up_at)));
             out.note("files changed since the backup were kept, with before-restore in their names");
             out.answer(json!(restore));
             return Ok(());

@@ -58,7 +58,7 @@ fn print_source(source: &GitSource, has_deviations: bool, out: &Output) {
     out.line(&format!("gitsource/{}: {state}", name_of(source)));
     let applied = status.applied_commit.as_deref().map(|commit| {
         let time =
-            status.applied_at.as_ref().map(|time| time.0.strftime(" at %Y-%m-%d %H:%M UTC").to_string());
+            status.applied_at.as_ref().map(|time| format!(" at {}", out.time(time.0)));
         format!(
             "{}{}, objects: {}",
             short_commit(commit),

@@ -7,7 +7,7 @@ use hearth_kinds::restore_source::describe_machine;
 use serde_json::json;
 
 use crate::client::Client;
-use crate::commands::backup::{TARGET_TIMEOUT, follow_run, seconds};
+use crate::commands::backup::{TARGET_TIMEOUT, follow_run};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 
@@ -96,12 +96,7 @@ impl Recover {
             });
             out.line(&match &it.problem {
                 Some(problem) => format!("{}: stays on {}. {problem}", it.item, self.name),
-                None => format!(
-                    "{}: last backup {} ({backup}){}",
-                    it.item,
-                    seconds(time),
-                    maker.unwrap_or_default()
-                ),
+                None => format!("{}: last backup {time} ({backup}){}", it.item, maker.unwrap_or_default()),
             });
             let newer = it.source.iter().flat_map(|source| &source.passed_over);
             newer.for_each(|newer| out.note(&format!("{}: skipping {newer}", it.item)));

@@ -61,7 +61,7 @@ pub(super) fn describe_unlisted_files(app: &Object, objects: &Objects) -> Option
         FilesUnlisted,
         "The app's database was reverted to {time}. Any files that were added after that are still in {path}, but the app does \
          not list them",
-        time = since.strftime("%Y-%m-%d %H:%M UTC").to_string()
+        time = since
     );
     let namespace = Target::from_reference(&app.key().reference())?.namespace_flag(HOUSEHOLD);
     let repair = files.repair.replace("APP", &format!("{}{namespace}", app.name()));
