@@ -86,6 +86,7 @@ pub(crate) mod storage;
 mod update;
 mod teardown;
 mod act;
+mod progress;
 mod status;
 
 pub(crate) use act::with_declared_fields;

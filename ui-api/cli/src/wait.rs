@@ -11,7 +11,6 @@ use progress::ProgressDisplay;
 use status_text::status_of;
 use tokio::sync::Notify;
 use tokio::time::Instant;
-use tree::load_tree;
 
 use super::client::{ApiObject, Client, ClientError, JSON, resource_version};
 use super::exit::{Exit, Failure, Outcome};
@@ -30,9 +29,6 @@ const RECONNECT_DELAY: Duration = Duration::from_millis(500);
 
 /// An object that had failed before the wait began may recover within this time.
 const GRACE_PERIOD: Duration = Duration::from_secs(2);
-
-/// How often the dependents are updated on a terminal.
-const TREE_INTERVAL: Duration = Duration::from_millis(700);
 
 /// The state to wait for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -236,15 +232,7 @@ pub(super) async fn wait_for_all(
         let display = &display;
         async move { wait_until(client, target, goal, timeout, |object| display.show(line, object)).await }
     });
-    let waits = futures::future::join_all(waits);
-    let results = if display.is_live() {
-        tokio::select! {
-            results = waits => results,
-            never = refresh_trees(client, targets, &display) => match never {},
-        }
-    } else {
-        waits.await
-    };
+    let results = futures::future::join_all(waits).await;
     display.clear();
     let mut exit = Exit::Done;
     for (line, result) in results.into_iter().enumerate() {
@@ -253,24 +241,6 @@ pub(super) async fn wait_for_all(
         exit = worst_exit(exit, exit_for(&result));
     }
     Ok(exit)
-}
-
-/// Updates the dependents on the terminal. Errors are ignored, because the wait itself reports them.
-async fn refresh_trees(
-    client: &Client,
-    targets: &[Target],
-    display: &ProgressDisplay<'_>,
-) -> std::convert::Infallible {
-    loop {
-        for (line, target) in targets.iter().enumerate() {
-            if let Ok(Some(object)) = client.find(target).await
-                && let Ok(tree) = load_tree(client, object).await
-            {
-                display.show_dependents(line, tree.unhealthy_lines(display.out()));
-            }
-        }
-        tokio::time::sleep(TREE_INTERVAL).await;
-    }
 }
 
 fn exit_for(result: &WaitResult) -> Exit {

@@ -12,7 +12,7 @@ use hearth_kinds::app::ServiceStatus;
 use hearth_kinds::container::ContainerType;
 use hearth_kinds::container::OUT_OF_MEMORY;
 use hearth_kinds::{App, AppStatus, Container, Power};
-use hearth_meta::{CommonStatus, Condition, ConditionStatus, Progress, Reason, Summary, Text, Unit, text};
+use hearth_meta::{CommonStatus, Condition, ConditionStatus, Reason, Summary, Text, text};
 
 use super::AppStep;
 use super::address::MainPort;
@@ -24,11 +24,8 @@ use super::observe::AppObservation;
 use super::render::Rendering;
 use super::teardown::must_revert_update;
 use super::update::machine::Stage;
-use super::{awaited_files, hold, local_name, repair, restart, update};
+use super::{awaited_files, hold, local_name, progress, repair, restart, update};
 use crate::support::typed::ResourceExt;
-
-/// The stages of an installation: pull, start, route.
-const STAGES: i32 = 3;
 
 pub(super) fn report(
     desired: &Desired<App>,
@@ -225,14 +222,18 @@ fn summarize(common: &mut CommonStatus, rendering: &Rendering<'_>, children: &Ch
         Some(Summary::Removing) => Some(Reason::Removing),
         Some(_) => worst.status.as_ref().and_then(|status| status.reason).or(common.reason),
     };
+    let message = if common.summary == Some(Summary::Progressing) {
+        let (progress, step) = progress::report(rendering, children, &unready);
+        common.progress = Some(progress);
+        step
+    } else {
+        message_of(worst)
+    };
     common.message = Some(match common.message.take() {
-        Some(repair) if repair.code() == Some("RepairingData") => repair.followed_by(": ", message_of(worst)),
-        _ => message_of(worst),
+        Some(repair) if repair.code() == Some("RepairingData") => repair.followed_by(": ", message),
+        _ => message,
     });
     common.blocked_by = unready.iter().map(|child| child.object.key().reference()).collect();
-    if common.summary == Some(Summary::Progressing) {
-        common.progress = Some(progress(rendering, children));
-    }
 }
 
 /// While an update can still be undone, a service that fails is no failure of the app.
@@ -308,30 +309,6 @@ fn severity(summary: Option<Summary>) -> u8 {
         Some(Summary::Waiting) => 5,
         Some(Summary::Ready) => 6,
     }
-}
-
-fn progress(rendering: &Rendering<'_>, children: &Children) -> Progress {
-    let stage = |step: &str, index: i32, unit: Unit, done: i64, of: i64| Progress {
-        unit: Some(unit),
-        done: Some(done),
-        of: Some(of),
-        ..Progress::new(step, index, STAGES)
-    };
-    let is_pulling = children.of_kind("Image").any(|image| image.summary() == Some(Summary::Progressing));
-    if is_pulling || image_pins(rendering, children).is_err() {
-        let images =
-            children.images.iter().filter_map(|image| image.status.as_ref()?.common.progress.as_ref());
-        let (done, of) = images.fold((0, 0), |(done, of), progress| {
-            (done + progress.done.unwrap_or(0), of + progress.of.unwrap_or(0))
-        });
-        return stage("Pulling", 1, Unit::Bytes, done, of);
-    }
-    let is_ready = |container: &&Child| container.summary() == Some(Summary::Ready);
-    let ready = children.of_kind("Container").filter(is_ready).count();
-    let all = rendering.services().len();
-    let count = |n: usize| i64::try_from(n).unwrap_or(i64::MAX);
-    let (step, index) = if ready == all { ("Routing", 3) } else { ("Starting", 2) };
-    stage(step, index, Unit::Items, count(ready), count(all))
 }
 
 fn services(rendering: &Rendering<'_>, children: &Children) -> Vec<ServiceStatus> {

@@ -87,11 +87,7 @@ fn plan_order(finding: Finding, desired: &Desired<Domain>, observed: &DomainObse
     if let Some(pause) =
         ledger.authority_pause.as_ref().filter(|pause| pause.is_active(&observed.inputs, now))
     {
-        let advice = text!(
-            NextAttemptAt,
-            "Hearth will retry at {time}",
-            time = pause.until.0
-        );
+        let advice = text!(NextAttemptAt, "Hearth will retry at {time}", time = pause.until.0);
         return finding.found(Failed, pause.message.clone()).advise(advice).again_at(pause.until.0);
     }
     let finding = finding.found(Pending, text!(AuthorityAwaited, "Waiting for the certificate authority"));

@@ -22,8 +22,7 @@ pub(crate) fn show(problem: &Problem, text: &str) -> Vec<String> {
     let margin = " ".repeat(line.to_string().len());
     let source = text.lines().nth(line.saturating_sub(1)).unwrap_or_default().replace('\t', " ");
     let (source, place) = excerpt(&source, column.saturating_sub(1));
-    let before =
-        String::from_iter(source.chars().chain(std::iter::repeat(' ')).take(place));
+    let before = String::from_iter(source.chars().chain(std::iter::repeat(' ')).take(place));
     let carets = format!("{}{}", " ".repeat(before.width()), "^".repeat(word_width(&source, place + 1)));
     let rule = paint(Style::Dim, "|");
     vec![
@@ -55,7 +54,8 @@ fn describe(problem: &Problem) -> String {
     if text.len() <= 2 * MESSAGE_END + ELLIPSIS.len() {
         return text;
     }
-    let (end, start) = (text.floor_char_boundary(MESSAGE_END), text.floor_char_boundary(text.len() - MESSAGE_END));
+    let (end, start) =
+        (text.floor_char_boundary(MESSAGE_END), text.floor_char_boundary(text.len() - MESSAGE_END));
     format!("{}{ELLIPSIS}{}", &text[..end], &text[start..])
 }
 

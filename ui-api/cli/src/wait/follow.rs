@@ -10,12 +10,13 @@ use hearth_meta::{Reason, Summary, Timestamp};
 use serde_json::json;
 
 use super::last_output::read_excerpts;
-use super::progress::state_of;
+use super::progress::update_bar;
 use super::status_text::{self, status_of};
 use super::tree::load_tree;
 use crate::client::{ApiObject, Client};
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
+use crate::output::bar::Bar;
 use crate::resource::Target;
 use crate::wait::{Goal, WaitResult, wait_until};
 
@@ -152,32 +153,22 @@ async fn show_progress(
     client: &Client,
     out: &Output,
 ) -> Result<ApiObject, Failure> {
-    let (mut app, mut shown, mut drawn) = (ApiObject::default(), String::new(), 0);
+    let (mut app, mut shown, bar) = (ApiObject::default(), String::new(), Bar::new(out));
     let mut shown_deadline = None;
     let show = |object: Option<&ApiObject>| {
         app = object.cloned().unwrap_or_default();
         let step = Some(step_of(&app)).filter(|step| !step.is_empty() && *step != shown);
         if let Some(step) = step {
-            if drawn > 0 {
-                drawn = out.draw(drawn, &[]);
-            }
-            out.note(&format!("{target}: {step}"));
+            bar.note(&format!("{target}: {step}"));
             shown = step;
         }
         if let Some(deadline) = new_deadline(&app, &mut shown_deadline, client.now()) {
-            if drawn > 0 {
-                drawn = out.draw(drawn, &[]);
-            }
-            out.note(&format!("  {deadline}"));
+            bar.note(&format!("  {deadline}"));
         }
-        if out.is_live() && !out.is_quiet() {
-            drawn = out.draw(drawn, &[format!("  {}", state_of(out, &app))]);
-        }
+        update_bar(&bar, std::slice::from_ref(&app));
     };
     let result = wait_until(client, target, goal, client.wait_timeout(TIMEOUT), show).await;
-    if drawn > 0 {
-        out.draw(drawn, &[]);
-    }
+    bar.clear();
     let (exit, state) = match result? {
         WaitResult::Reached => return Ok(app),
         WaitResult::Deleted => return Err(Failure::new(Exit::NotFound, format!("{target} was deleted"))),

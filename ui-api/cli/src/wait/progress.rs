@@ -1,4 +1,4 @@
-//! Progress of objects while a command waits: redrawn lines on a terminal, one line per step in a pipe.
+//! Progress of objects while a command waits: one line per step, and a progress bar on a terminal.
 
 use std::cell::RefCell;
 
@@ -8,87 +8,48 @@ use hearth_meta::{Progress, Summary, Unit};
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
+use super::status_text::status_of;
 use super::{Goal, WaitResult};
 use crate::client::ApiObject;
-use crate::output::{Causes, Output, Style, identity, paint, summary_word};
+use crate::output::bar::Bar;
+use crate::output::{Causes, Output, identity, one_line, summary_word};
 use crate::resource::Target;
 
-/// One line for each object that a command waits for.
+/// Shows the steps of the objects that a command waits for.
 pub(crate) struct ProgressDisplay<'a> {
     out: &'a Output,
     targets: &'a [Target],
     started_at: Instant,
-    lines: RefCell<Vec<Line>>,
-    /// The number of lines on the terminal.
-    drawn: RefCell<usize>,
-    /// What a pipe has got about each object.
-    causes: RefCell<Vec<Causes>>,
-}
-
-#[derive(Clone, Default)]
-struct Line {
-    text: String,
-    /// The text without percentages. A pipe gets a new line when it changes.
-    step: String,
-    object: ApiObject,
-    /// The tree of the object's dependents.
-    dependents: Vec<String>,
+    bar: Bar<'a>,
+    /// The last state of each object.
+    objects: RefCell<Vec<ApiObject>>,
+    /// What has been printed about each object.
+    printed: RefCell<Vec<Causes>>,
 }
 
 impl<'a> ProgressDisplay<'a> {
     pub(crate) fn new(out: &'a Output, targets: &'a [Target]) -> Self {
-        let lines = RefCell::new(vec![Line::default(); targets.len()]);
-        let causes = RefCell::new(vec![Causes::default(); targets.len()]);
-        Self { out, targets, started_at: Instant::now(), lines, drawn: RefCell::new(0), causes }
+        let objects = RefCell::new(vec![ApiObject::default(); targets.len()]);
+        let printed = RefCell::new(vec![Causes::default(); targets.len()]);
+        Self { out, targets, started_at: Instant::now(), bar: Bar::new(out), objects, printed }
     }
 
     /// Shows the current state of an object; a deleted one keeps its last state.
     pub(crate) fn show(&self, index: usize, object: Option<&ApiObject>) {
         let Some(object) = object else { return };
-        let step = step_of(self.out, object);
-        let name = paint(Style::Bold, &self.targets[index].to_string());
-        let text = format!("{name}  {}", state_of(self.out, object));
-        let is_new = {
-            let mut lines = self.lines.borrow_mut();
-            let is_new = lines[index].step != step;
-            let dependents = std::mem::take(&mut lines[index].dependents);
-            lines[index] = Line { text, step, object: object.clone(), dependents };
-            is_new
-        };
-        if self.is_live() {
-            self.draw();
-        } else if is_new && !ends_wait(object) {
-            let state = state_with_new_cause(self.out, object, &mut self.causes.borrow_mut()[index]);
-            self.out.note(&format!("{name}  {state}"));
+        if let Some(step) = new_step(self.out, object, &mut self.printed.borrow_mut()[index]) {
+            let is_alone = self.targets.len() == 1;
+            let name = if is_alone { String::new() } else { format!("{}: ", self.targets[index]) };
+            self.bar.note(&format!("{name}{}", one_line(&step)));
         }
+        let mut objects = self.objects.borrow_mut();
+        objects[index] = object.clone();
+        update_bar(&self.bar, &objects);
     }
 
-    /// Whether lines are redrawn, so that dependents can be shown.
-    pub(crate) fn is_live(&self) -> bool {
-        self.out.is_live() && !self.out.is_quiet()
-    }
-
-    pub(crate) fn out(&self) -> &'a Output {
-        self.out
-    }
-
-    /// Shows the dependents of an object below it.
-    pub(crate) fn show_dependents(&self, index: usize, dependents: Vec<String>) {
-        let is_new = {
-            let mut lines = self.lines.borrow_mut();
-            std::mem::replace(&mut lines[index].dependents, dependents.clone()) != dependents
-        };
-        if is_new {
-            self.draw();
-        }
-    }
-
-    /// Removes the lines from the terminal, before the results are printed.
+    /// Removes the bar from the terminal, before the results are printed.
     pub(crate) fn clear(&self) {
-        let mut drawn = self.drawn.borrow_mut();
-        if *drawn > 0 {
-            *drawn = self.out.draw(*drawn, &[]);
-        }
+        self.bar.clear();
     }
 
     /// Prints the result of the wait for an object.
@@ -96,14 +57,15 @@ impl<'a> ProgressDisplay<'a> {
         let target = &self.targets[index];
         let elapsed =
             duration::format(i64::try_from(self.started_at.elapsed().as_secs()).unwrap_or(i64::MAX));
-        let object = self.lines.borrow()[index].object.clone();
+        let object = self.objects.borrow()[index].clone();
         let summary = summary_word(object.status()).unwrap_or("Unknown").to_owned();
         let message = message_suffix(&object);
         self.record_result(target, &object, goal, result);
         match result {
             WaitResult::Reached if *goal == Goal::Deleted => self.out.line(&format!("{target} deleted")),
             WaitResult::Reached => {
-                self.out.line(&format!("{target} {} after {elapsed}", self.out.summary(&summary)))
+                let place = working_url(&object).map(|url| format!(" at {url}")).unwrap_or_default();
+                self.out.line(&format!("{target} {}{place} after {elapsed}", self.out.summary(&summary)));
             }
             WaitResult::Deleted => self.out.message(&format!("{target} was deleted")),
             WaitResult::Unhealthy(_) => {
@@ -137,17 +99,36 @@ impl<'a> ProgressDisplay<'a> {
         );
         self.out.record_fields(target, json!({ "wait": wait }));
     }
+}
 
-    fn draw(&self) {
-        let lines = self.lines.borrow();
-        let mut drawn = self.drawn.borrow_mut();
-        let visible: Vec<String> = lines
-            .iter()
-            .filter(|line| !line.text.is_empty())
-            .flat_map(|line| std::iter::once(line.text.clone()).chain(line.dependents.iter().cloned()))
-            .collect();
-        *drawn = self.out.draw(*drawn, &visible);
-    }
+/// The URL at which an app can be opened now.
+pub(crate) fn working_url(object: &ApiObject) -> Option<String> {
+    let is_running = object.kind == "App" && summary_word(object.status()) == Some(Summary::Ready.as_str());
+    is_running.then(|| status_of(object)).filter(|status| !status.name_unpublished)?.url
+}
+
+/// Moves the bar to the average progress of the objects.
+pub(crate) fn update_bar(bar: &Bar<'_>, objects: &[ApiObject]) {
+    let done = objects.iter().map(permille).sum::<i64>().unsigned_abs() / objects.len().max(1) as u64;
+    let amounts = objects.iter().filter_map(|object| byte_amounts(object.common().progress.as_ref()?));
+    bar.set(done, Vec::from_iter(amounts).join(", "));
+}
+
+fn permille(object: &ApiObject) -> i64 {
+    let Some(Progress { index, total, done, of, .. }) = &object.common().progress else {
+        let is_ready = object.current_summary() == Some(Summary::Ready) && !object.is_terminating();
+        return if is_ready { 1000 } else { 0 };
+    };
+    let amounts = done.zip(*of).filter(|(_, of)| *of > 0);
+    let of_step = amounts.map_or(0, |(done, of)| done.clamp(0, of).saturating_mul(1000) / of);
+    ((i64::from(*index) - 1).max(0) * 1000 + of_step) / i64::from(*total).max(1)
+}
+
+/// `73 MB of 215 MB`.
+fn byte_amounts(progress: &Progress) -> Option<String> {
+    let (done, of) = (progress.done?.unsigned_abs(), progress.of?.unsigned_abs());
+    (progress.unit == Some(Unit::Bytes) && of > 0)
+        .then(|| format!("{} of {}", format_size(done), format_size(of)))
 }
 
 /// The state of an object for JSON. The summary is null while the status is that of an earlier spec.
@@ -180,18 +161,23 @@ fn goal_text(goal: &Goal) -> String {
     }
 }
 
-/// Whether the result of the wait will name this state and its cause.
-fn ends_wait(object: &ApiObject) -> bool {
-    !object.is_terminating() && matches!(object.current_summary(), Some(Summary::Failed | Summary::NeedsYou))
-}
-
-/// The state without amounts, which changes only from step to step.
-fn step_of(out: &Output, object: &ApiObject) -> String {
-    let mut object = object.json.clone();
-    if let Some(progress) = object.pointer_mut("/status/progress").and_then(Value::as_object_mut) {
-        progress.retain(|field, _| !["done", "of"].contains(&field.as_str()));
-    }
-    state_of(out, &object.into())
+/// The line for an object's state, unless it was printed before or the result of the wait will name that state.
+fn new_step(out: &Output, object: &ApiObject, printed: &mut Causes) -> Option<String> {
+    let status = object.common();
+    let summary = if object.is_terminating() {
+        // Other summaries are from before the deletion was requested.
+        status.summary.filter(|it| matches!(it, Summary::Removing | Summary::NeedsYou))?
+    } else {
+        object
+            .current_summary()
+            .filter(|it| !matches!(it, Summary::Ready | Summary::Failed | Summary::NeedsYou))?
+    };
+    let step = status.message.as_deref().or(status.progress.as_ref().map(|progress| progress.step.as_str()));
+    let step = printed.take_new(step?)?;
+    Some(match summary {
+        Summary::Degraded | Summary::NeedsYou => format!("{}: {step}", out.summary(summary.as_str())),
+        _ => step.to_owned(),
+    })
 }
 
 /// An object's summary with its progress and message.
@@ -211,11 +197,11 @@ pub(crate) fn state_with_new_cause(out: &Output, object: &ApiObject, causes: &mu
     }
     let summary = out.summary(summary_word(object.status()).unwrap_or("Unknown"));
     let message = status.message.as_deref().and_then(|message| causes.take_new(message));
-    match (status.progress.as_ref().map(progress_text), message.unwrap_or_default()) {
-        (Some(progress), message) if progress.contains(message) => format!("{summary}  {progress}"),
-        (Some(progress), message) => format!("{summary}  {progress}: {message}"),
-        (None, "") => summary,
-        (None, message) => format!("{summary}  {message}"),
+    let progress = status.progress.as_ref();
+    let amounts = progress.and_then(byte_amounts).map(|it| format!(" ({it})")).unwrap_or_default();
+    match message.or(progress.map(|progress| progress.step.as_str())) {
+        Some(step) => format!("{summary}  {step}{amounts}"),
+        None => summary,
     }
 }
 
@@ -243,7 +229,7 @@ mod tests {
     use hearth_meta::Summary;
     use serde_json::json;
 
-    use super::{ProgressDisplay, progress_text};
+    use super::{ProgressDisplay, permille, progress_text};
     use crate::output::Output;
     use crate::resource::{Target, find_kind};
     use crate::wait::{Goal, WaitResult};
@@ -271,24 +257,34 @@ mod tests {
     }
 
     #[test]
-    fn pipe_gets_one_line_per_step() {
+    fn prints_one_line_per_step_and_the_result_once() {
         let (out, captured) = Output::captured(None);
-        let targets = [Target::new(find_kind("app").unwrap(), "household", "photos")];
+        let targets = [Target::new(find_kind("app").unwrap(), "household", "notes")];
         let display = ProgressDisplay::new(&out, &targets);
-        let object = |done: i64| {
-            json!({
-                "metadata": { "generation": 1 },
-                "status": {
-                    "observedGeneration": 1,
-                    "summary": "Progressing",
-                    "progress": { "step": "Pulling", "index": 1, "total": 2, "done": done, "of": 100 },
-                },
-            })
+        let step = |message: &str, done: i64| {
+            let progress = json!({ "step": "Pulling", "index": 1, "total": 3, "done": done, "of": 100 });
+            json!({ "summary": "Progressing", "message": message, "progress": progress })
         };
-        (1..=3).for_each(|done| display.show(0, Some(&object(done).into())));
-        display.print_result(0, &Goal::parse("ready").unwrap(), &WaitResult::TimedOut);
-        let text = captured.stderr();
-        assert_eq!(text.matches("step 1/2").count(), 1, "{text}");
-        assert!(text.contains("app/photos is not Ready after 0s; it is Progressing"), "{text}");
+        for status in [
+            json!(null),
+            step("Pulling notes:1", 1),
+            step("Pulling notes:1", 2),
+            step("Starting web", 0),
+            json!({ "summary": "Ready", "url": "http://notes.local" }),
+        ] {
+            display.show(0, Some(&json!({ "kind": "App", "status": status }).into()));
+        }
+        display.print_result(0, &Goal::Summary(Summary::Ready), &WaitResult::Reached);
+        assert_eq!(captured.stderr(), "Pulling notes:1\nStarting web\n");
+        assert!(captured.stdout().starts_with("app/notes ✓ Ready at http://notes.local after "));
+    }
+
+    #[test]
+    fn bar_covers_all_steps() {
+        let at = |index: i32, done: i64| {
+            let progress = json!({ "step": "Pulling", "index": index, "total": 2, "done": done, "of": 4 });
+            permille(&json!({ "status": { "summary": "Progressing", "progress": progress } }).into())
+        };
+        assert_eq!([at(1, 0), at(1, 2), at(2, 0), at(2, 9)], [0, 250, 500, 1000]);
     }
 }

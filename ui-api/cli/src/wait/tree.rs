@@ -4,7 +4,6 @@ use std::collections::HashMap;
 
 use futures::future::try_join_all;
 use hearth_api::endpoints::diagnose::{ShowClusterObjectTree, ShowObjectTree};
-use hearth_meta::Summary;
 use serde_json::Value;
 
 use super::progress::{state_entry, state_with_new_cause};
@@ -81,11 +80,6 @@ impl ObjectTree {
         std::iter::once(&self.object).chain(self.dependents.iter().flat_map(ObjectTree::objects)).collect()
     }
 
-    /// The direct dependents that are not healthy, or have a dependent that is not.
-    fn unhealthy_dependents(&self) -> Vec<&Self> {
-        self.dependents.iter().filter(|dependent| dependent.objects().into_iter().any(is_unhealthy)).collect()
-    }
-
     /// The state of the object and of its dependents. It has no specs, so no value of a Secret.
     pub(crate) fn to_json(&self) -> Value {
         let mut entry = state_entry(&self.object);
@@ -98,14 +92,6 @@ impl ObjectTree {
         let mut rows = Vec::new();
         self.add_rows(out, ("", ""), &mut causes, &mut rows);
         out.name_rows(&rows, margin)
-    }
-
-    /// The tree without its root and without healthy branches.
-    pub(crate) fn unhealthy_lines(&self, out: &Output) -> Vec<String> {
-        let dependents = self.unhealthy_dependents().into_iter().cloned().collect();
-        let (tree, mut rows) = (Self { object: self.object.clone(), dependents }, Vec::new());
-        tree.add_rows(out, ("", ""), &mut Causes::default(), &mut rows);
-        out.name_rows(&rows[1..], 0)
     }
 
     fn add_rows(
@@ -131,8 +117,4 @@ impl ObjectTree {
             );
         }
     }
-}
-
-fn is_unhealthy(object: &ApiObject) -> bool {
-    object.current_summary().is_some_and(|summary| !matches!(summary, Summary::Ready | Summary::Paused))
 }

@@ -91,7 +91,7 @@ async fn apply_waits_until_ready() {
     let output = server.run(&["apply", "-f", &file, "--wait", "--timeout", "20s"]).await;
     assert_eq!(output.exit, Exit::Done, "{output:?}");
     assert!(output.stdout.starts_with("app/photos created\napp/photos ✓ Ready after "), "{}", output.stdout);
-    assert!(output.stderr.contains("app/photos  ● Progressing  Pulling images\n"), "{}", output.stderr);
+    assert!(output.stderr.lines().any(|line| line == "Pulling images"), "{}", output.stderr);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -116,6 +116,17 @@ async fn lists_open_decisions_and_writes_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn plan_is_short_and_has_every_decision() {
+    let server = TestServer::start().await;
+    let output = server.run(&["install", "jellyfin"]).await;
+    let flags =
+        ["--access", "--deny folder:media", "--deny port:discovery", "--grant lan", "--grant device:"];
+    assert_contains(&output.stdout, &flags);
+    assert_contains(&output.stdout, &["needs 1 GiB of memory", "The app can read files in the folder media"]);
+    assert!(output.stdout.lines().count() <= 13, "{}", output.stdout);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn root_is_reminded_of_setup_until_it_is_confirmed() {
     let server = FullServer::start().await;
     let printed = run(&server, "install n8n --yes --no-wait", Exit::Done).await;
@@ -178,7 +189,7 @@ async fn reinstalls_from_url_with_data_and_passwords() {
         (secret_data(&server, "notes-secrets"), Volumes::list(&server.machine).await.unwrap())
     };
     let install = format!("install {} --yes", folder.display());
-    assert_contains(&run(&server, &install, Exit::Done).await, &["Address:  http://notes.local"]);
+    assert_contains(&run(&server, &install, Exit::Done).await, &["Ready at http://notes.local"]);
     assert_contains(&run(&server, &install, Exit::Conflict).await, &["--name notes-2"]);
     let before = state().await;
     run(&server, "uninstall notes", Exit::Done).await;

@@ -137,7 +137,7 @@ async fn app_is_applied_inspected_stopped_and_deleted() {
 
     let output = server.run(&["apply", "-f", &file, "--wait", "--timeout", "60s"]).await;
     assert_eq!(output.exit, Exit::Done, "{output:?}");
-    assert!(output.stdout.contains("app/photos ✓ Ready after "), "{output:?}");
+    assert!(output.stdout.contains("app/photos ✓ Ready at http://photos.local:18080 after "), "{output:?}");
     let output = server.run(&["apply", "-f", &file, "--wait", "--timeout", "60s"]).await;
     assert!(output.exit == Exit::Done && output.stdout.starts_with("app/photos unchanged\n"), "{output:?}");
 
@@ -209,7 +209,7 @@ async fn missing_secret_is_root_cause_until_created() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn wait_shows_tree_on_terminal_and_lines_in_pipe() {
+async fn wait_shows_steps_and_only_on_terminal_a_bar() {
     let server = FullServer::start().await;
     let web = "hearth_household_photos-web";
     let slow_start = hearth_fake::Behaviour::HealthyAfter { after: Duration::from_secs(4) };
@@ -223,8 +223,9 @@ async fn wait_shows_tree_on_terminal_and_lines_in_pipe() {
     let file = file.display().to_string();
     let output = server.run_live(&["apply", "-f", &file, "--wait", "--timeout", "60s"]).await;
     assert_eq!(output.exit, Exit::Done, "{output:?}");
-    assert!(output.stdout.contains("container/photos-web  ") && output.stdout.contains("└─ "), "{output:?}");
-    assert!(output.stdout.contains("\x1b[") && output.stdout.trim_end().ends_with('s'), "{output:?}");
+    assert_eq!(output.stderr.matches("Starting web\n").count(), 1, "{output:?}");
+    assert!(output.stderr.contains("[===") && output.stderr.contains("\x1b[2K"), "{output:?}");
+    assert!(!["Route", "MdnsName", "Container"].iter().any(|it| output.stderr.contains(it)), "{output:?}");
     let output = server
         .apply(&with_check.replace("[migrate]", "[migrate, again]"), &["--wait", "--timeout", "60s"])
         .await;

@@ -19,7 +19,7 @@ async fn installs_upgrades_and_uninstalls_app() {
     let install = ["install", "photos", "--compose", &file, "--set", "TZ=UTC"];
     let output = server.run(&[&install[..], &["--wait", "--timeout", "60s"][..]].concat()).await;
     assert_eq!(output.exit, Exit::Done, "{output:?}");
-    assert!(output.stdout.starts_with("app/photos created\napp/photos ✓ Ready after "), "{output:?}");
+    assert!(output.stdout.starts_with("app/photos created\napp/photos ✓ Ready at http://"), "{output:?}");
     let output = server.run(&install).await;
     assert!(output.exit == Exit::Conflict && output.stderr.contains("hearth upgrade photos"), "{output:?}");
 
@@ -212,12 +212,13 @@ async fn upgrade_converts_file_and_keeps_passwords() {
     };
     write("");
     let install = ["install", &file, "--name", "blog", "--deny", "folder:media/music", "-y"];
+    let preview = succeed(&server, &[install.as_slice(), &["--dry-run"]].concat()).await;
     let output = succeed(&server, &install).await;
     for path in ["/opt/blog/old", "/mnt/usb/music"] {
         assert!(output.contains(&format!("cannot access the files in {path}")), "{output}");
     }
     for part in ["example/blog:1 is pulled", "container/blog-web is created", "of memory", "of disk space"] {
-        assert!(output.contains(part), "{output}");
+        assert!(preview.contains(part), "{preview}");
     }
     let upgrade = ["upgrade", "blog", "--compose", &file, "-y", "--wait"];
     let output = succeed(&server, &upgrade).await;

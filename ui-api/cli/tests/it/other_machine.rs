@@ -70,7 +70,7 @@ fn node_of(server: &FullServer, kind: &str, namespace: &str, name: &str) -> Stri
 async fn commands_wait_for_a_machine() {
     let server = FullServer::start().await;
     let applied = server.apply(&manifest("Machine", "attic", ""), &["--wait"]).await;
-    has(&applied.stdout, "Ready after");
+    has(&applied.stdout, "✓ Ready");
     has(&run(&server, "wait machine/attic").await, "Ready after");
 }
 

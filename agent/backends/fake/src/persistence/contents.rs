@@ -65,7 +65,8 @@ impl Contents {
         let mut value = serde_json::to_value(state)?;
         visit(&mut value, &mut |text| {
             if let Some(number) = text.strip_prefix(REFERENCE) {
-                let number = number.parse::<u64>().map_err(|error| Error::new(ErrorKind::InvalidData, error))?;
+                let number =
+                    number.parse::<u64>().map_err(|error| Error::new(ErrorKind::InvalidData, error))?;
                 *text = std::fs::read_to_string(self.path(number))?;
             }
             Ok(())

@@ -400,11 +400,13 @@ fn rejects_unsupported_mounts_and_devices() {
 }
 
 #[test]
-fn message_names_child_that_is_not_ready() {
+fn message_names_the_step_or_the_failed_child() {
     let (mut children, ..) = converge(&desired(|_| {}), Vec::new(), ready);
     let cases = [
-        (json!({"summary": "Waiting", "reason": "InSync"}), "Container photos-db is not ready yet"),
-        (json!({"summary": null, "message": "of an older spec"}), "Container photos-db is not ready yet"),
+        (json!({"summary": "Waiting", "reason": "InSync"}), "Starting db"),
+        (json!({"summary": null, "message": "of an older spec"}), "Starting db"),
+        (json!({"summary": "Progressing", "reason": "Applying", "message": "Create it"}), "Starting db"),
+        (json!({"summary": "Progressing", "reason": "Starting", "message": "Slow"}), "Starting db: Slow"),
         (
             json!({"summary": "Failed", "message": "The container exited"}),
             "Container photos-db: The container exited",
@@ -414,6 +416,25 @@ fn message_names_child_that_is_not_ready() {
         set_status(&mut children, "Container", "photos-db", child_status);
         let report = status(&desired(|_| {}), &observe(&desired(|_| {}), children.clone()));
         assert_eq!(report.status.common.message.as_deref(), Some(message));
+    }
+}
+
+#[test]
+fn progress_has_one_message_for_each_step() {
+    let app = desired(|_| {});
+    let step = |children: &[Object]| {
+        let common = status(&app, &observe(&app, children.to_vec())).status.common;
+        format!("{} {}", common.progress.unwrap().index, common.message.unwrap())
+    };
+    assert!(step(&converge(&app, Vec::new(), without_images).0).starts_with("1 Pulling "));
+    let (mut children, ..) = converge(&app, Vec::new(), ready);
+    for (kind, name, expected) in [
+        ("Route", "photos", "3 Setting up the app's URL"),
+        ("Container", "photos-web", "2 Starting web"),
+        ("Container", "photos-db", "2 Starting db"),
+    ] {
+        set_status(&mut children, kind, name, json!({"summary": "Progressing", "reason": "Applying"}));
+        assert_eq!(step(&children), expected);
     }
 }
 

@@ -157,7 +157,8 @@ fn describe(grant: &Grant) -> String {
 }
 
 fn escape(text: &str) -> String {
-    let escaped = |it: char| if matches!(it, '\'' | '"') { it.to_string() } else { it.escape_default().to_string() };
+    let escaped =
+        |it: char| if matches!(it, '\'' | '"') { it.to_string() } else { it.escape_default().to_string() };
     String::from_iter(text.chars().map(escaped)).replace("  ", " \\u{20}")
 }
 

@@ -50,8 +50,7 @@ pub(super) async fn show_after_restore(client: &Client, out: &Output) {
 
 /// Each section starts with an empty line.
 fn render(checklist: &RestoreChecklist, out: &Output) -> Vec<String> {
-    let date =
-        |time: &Option<Time>| time.as_ref().map_or("never".into(), |time| out.date(time.0));
+    let date = |time: &Option<Time>| time.as_ref().map_or("never".into(), |time| out.date(time.0));
     let mut devices = Table::new(&["DEVICE", "NAME", "LAST SEEN"]);
     for device in &checklist.devices {
         let id = format!("{}/{}", device.namespace, device.name);

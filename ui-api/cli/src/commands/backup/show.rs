@@ -102,12 +102,7 @@ fn print_backups(backups: &[SavedBackup], out: &Output) -> Outcome {
 
 fn print_items(backup: &SavedBackup, out: &Output) -> Outcome {
     out.answer(json!(backup));
-    out.note(&format!(
-        "backup {} from {}, created by {}",
-        backup.name,
-        backup.time,
-        describe_maker(backup)
-    ));
+    out.note(&format!("backup {} from {}, created by {}", backup.name, backup.time, describe_maker(backup)));
     let row = |it: &SavedBackupItem| {
         let changes = describe_changes(it.changes).unwrap_or_else(|| "-".into());
         let (snapshot, flaws) =

@@ -57,8 +57,7 @@ fn print_source(source: &GitSource, has_deviations: bool, out: &Output) {
     };
     out.line(&format!("gitsource/{}: {state}", name_of(source)));
     let applied = status.applied_commit.as_deref().map(|commit| {
-        let time =
-            status.applied_at.as_ref().map(|time| format!(" at {}", out.time(time.0)));
+        let time = status.applied_at.as_ref().map(|time| format!(" at {}", out.time(time.0)));
         format!(
             "{}{}, objects: {}",
             short_commit(commit),

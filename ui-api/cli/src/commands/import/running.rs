@@ -258,7 +258,7 @@ async fn install(
         let failure = Failure::new(Exit::Conflict, format!("{} is already installed", taken.holder));
         return Err(failure.hint(format!("add --name {}", taken.proposed)));
     }
-    dialog::print_plan(&plan, &request, out);
+    dialog::print_plan(&plan, &request, dialog::Detail::Everything, out);
     print_move(&plan, out);
     reject_problems(&plan.problems, "nothing was changed")?;
     if options.dry_run {

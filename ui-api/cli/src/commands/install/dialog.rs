@@ -7,9 +7,9 @@ use hearth_api::usage::Capacity;
 use hearth_charts::package::{Need, PACKAGE_FILE, Question, QuestionType};
 use hearth_kinds::AppStatus;
 use hearth_kinds::access::{Access, Audience};
-use hearth_meta::Summary;
 use hearth_meta::node::{ANY, MAIN};
 use hearth_meta::quantity::{format_binary_size, format_size, parse_bytes};
+use hearth_meta::{Summary, Text};
 use serde_json::json;
 
 use crate::exit::Failure;
@@ -18,13 +18,27 @@ use crate::output::{Output, Style, one_line, paint, prompt};
 /// If an app has more questions, only the required ones are asked. The plan lists all.
 const MAX_PROMPTS: usize = 7;
 
+/// What every installation does. It leaves nothing to decide.
+const ROUTINE_EFFECTS: [&str; 3] = ["ImageIsPulled", "DataDirectoryIsCreated", "ContainerIsCreated"];
+
+/// How much of a plan is printed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Detail {
+    /// What the user decides on or must know.
+    Decisions,
+    /// Also the routine effects, and what each further grant would allow.
+    Everything,
+}
+
 /// Each decision is printed with the flag that changes it.
-pub(crate) fn print_plan(plan: &InstallPlan, request: &PlanRequest, out: &Output) {
+pub(crate) fn print_plan(plan: &InstallPlan, request: &PlanRequest, detail: Detail, out: &Output) {
     out.add_fields(json!({ "plan": without_passwords(plan) }));
-    let memory = plan.memory.as_ref().map(|memory| format!(" (needs {memory} of memory)"));
-    out.line(&format!("{}{}", plan.title, memory.unwrap_or_default()));
-    let section = |title: &str, lines: Vec<String>| {
-        if !lines.is_empty() {
+    out.line(&heading(plan));
+    let is_full = detail == Detail::Everything;
+    let section = |title: &str, lines: Vec<String>| match lines.as_slice() {
+        [] => {}
+        [line] => out.line(&format!("{title} {line}")),
+        lines => {
             out.line(title);
             lines.iter().for_each(|line| out.line(&format!("  {line}")));
         }
@@ -42,12 +56,18 @@ pub(crate) fn print_plan(plan: &InstallPlan, request: &PlanRequest, out: &Output
     let approvals =
         grants(true).filter(|grant| needs_approval(&grant.permissions)).map(|grant| grant.id.clone());
     section("Also needs approval (`sudo hearth agent approve`):", approvals.collect());
-    section("Not granted:", grants(false).flat_map(grant_lines).collect());
+    let offers = if is_full {
+        grants(false).flat_map(grant_lines).collect()
+    } else {
+        grants(false).map(offer_line).collect()
+    };
+    section("Not granted:", offers);
     section("Conflicts:", plan.conflicts.iter().map(conflict).collect());
     let unknown = plan.effects_unknown.iter().map(|reason| format!("unknown: {reason}"));
-    section("Effects:", plan.effects.iter().map(ToString::to_string).chain(unknown).collect());
+    let is_routine = |effect: &Text| effect.code().is_some_and(|code| ROUTINE_EFFECTS.contains(&code));
+    let effects = plan.effects.iter().filter(|effect| is_full || !is_routine(effect));
+    section("Effects:", effects.map(ToString::to_string).chain(unknown).collect());
     section("Machine:", plan.machines.iter().map(|it| machine_line(it, chosen_machine(plan))).collect());
-    section(&format!("Available on {}:", joined_machine(plan).unwrap_or("the server")), capacity_lines(plan));
     let notes = plan.notes.iter().filter(|note| !plan.warnings.contains(note));
     section("Notes:", notes.map(ToString::to_string).chain(files_note(request)).collect());
     section("Warnings:", plan.warnings.iter().map(ToString::to_string).collect());
@@ -94,14 +114,22 @@ fn access_line(access: &Access) -> String {
     format!("{who}{when}  {}", paint(Style::Dim, "--access everyone|household|NAME,..."))
 }
 
-fn capacity_lines(plan: &InstallPlan) -> Vec<String> {
+/// The app's title, with what it needs and what the machine has.
+fn heading(plan: &InstallPlan) -> String {
     let needed = plan.memory.as_deref().and_then(|memory| parse_bytes(memory).ok()).map(i64::unsigned_abs);
     let memory = plan.memory_capacity.map(|Capacity { free_bytes, .. }| {
-        let warning = if needed > Some(free_bytes) { ", which is less than the app needs" } else { "" };
+        let warning = if needed > Some(free_bytes) { " (not enough)" } else { "" };
         format!("{} of memory{warning}", format_binary_size(free_bytes))
     });
     let disk = plan.disk_capacity.map(|disk| format!("{} of disk space", format_size(disk.free_bytes)));
-    memory.into_iter().chain(disk).collect()
+    let free = Vec::from_iter(memory.into_iter().chain(disk)).join(" and ");
+    let machine = joined_machine(plan).unwrap_or("the server");
+    let facts = [
+        needed.map(|bytes| format!("needs {} of memory", format_binary_size(bytes))),
+        (!free.is_empty()).then(|| format!("{machine} has {free} free")),
+    ];
+    let facts = Vec::from_iter(facts.into_iter().flatten()).join("; ");
+    if facts.is_empty() { plan.title.clone() } else { format!("{}: {facts}", plan.title) }
 }
 
 /// A compose file can name any file of its folder, which may be a home or download folder.
@@ -143,8 +171,14 @@ pub(crate) fn grant_lines(grant: &Grant) -> [String; 2] {
     [grant.sentence.to_string(), format!("  {}{obstacle}  {}", grant.reason, paint(Style::Dim, &flag))]
 }
 
+/// A grant that the app does not get. Its ID comes first, because the package has chosen the reason.
+fn offer_line(grant: &Grant) -> String {
+    let obstacle = grant.obstacle.as_ref().map(|obstacle| format!(" ({obstacle})")).unwrap_or_default();
+    format!("--grant {}  {}{obstacle}", grant.id, grant.reason)
+}
+
 /// The address and the first sign-in.
-pub(super) fn print_first_steps(plan: &InstallPlan, status: &AppStatus, out: &Output) {
+pub(super) fn print_first_steps(plan: &InstallPlan, status: &AppStatus, is_url_shown: bool, out: &Output) {
     out.add_fields(json!({ "url": status.url, "port": status.port, "firstSignIn": plan.first_sign_in }));
     let first = plan.first_sign_in.clone().unwrap_or_default();
     let ports: Vec<String> =
@@ -167,8 +201,13 @@ pub(super) fn print_first_steps(plan: &InstallPlan, status: &AppStatus, out: &Ou
         }
         _ => "see `hearth get apps`".to_owned(),
     };
-    for (label, value) in [("Address:", Some(address)), ("User:", first.user), ("Password:", first.password)]
-    {
+    let port = status.port.filter(|_| !plan.app.spec.secure_context);
+    let address = if is_url_shown {
+        ("Also at:", port.map(|port| format!("port {port} on this server")))
+    } else {
+        ("Address:", Some(address))
+    };
+    for (label, value) in [address, ("User:", first.user), ("Password:", first.password)] {
         value.iter().for_each(|value| out.line(&format!("{label:<10}{value}")));
     }
     first.note.iter().for_each(|note| out.line(note));

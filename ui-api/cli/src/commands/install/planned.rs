@@ -17,12 +17,14 @@ use hearth_server::apps::catalog::source::read_package_files;
 use hearth_server::apps::install::Package;
 use serde_json::json;
 
+use super::dialog::Detail;
 use super::{Install, PULL_TIMEOUT, dialog, parse_app, progress_output, read_compose};
 use crate::client::{Client, parse_known};
 use crate::commands::backup::{Placement, WritableFolders};
 use crate::commands::package::offline;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, one_line, prompt};
+use crate::wait::progress::working_url;
 use crate::wait::{Goal, wait_for_all};
 
 pub(super) async fn install(args: &Install, client: &Client, data: &Output) -> Outcome {
@@ -41,7 +43,8 @@ pub(super) async fn install(args: &Install, client: &Client, data: &Output) -> O
     if is_interactive {
         plan = ask(plan, &mut request, client, out).await?;
     }
-    dialog::print_plan(&plan, &request, out);
+    let detail = if args.options.is_dry_run() { Detail::Everything } else { Detail::Decisions };
+    dialog::print_plan(&plan, &request, detail, out);
     reject_problems(&plan.problems, "nothing was installed")?;
     if args.disk.is_some() {
         Placement { disk: args.disk.as_deref(), item: None }.warn(needs_approval, client, out).await?;
@@ -87,7 +90,8 @@ pub(super) async fn install(args: &Install, client: &Client, data: &Output) -> O
     }
     // Also after a failure: the app exists, and may start later.
     let app = client.find(&target).await.ok().flatten().unwrap_or_default();
-    dialog::print_first_steps(&plan, &parse_known(app.status()), out);
+    let is_url_shown = !args.no_wait && matches!(outcome, Ok(Exit::Done)) && working_url(&app).is_some();
+    dialog::print_first_steps(&plan, &parse_known(app.status()), is_url_shown, out);
     outcome.map(|exit| if exit == Exit::Done { args.options.exit_for(true) } else { exit })
 }
 

@@ -71,7 +71,8 @@ pub(super) async fn show(
         return Ok(complete(&query, &target.path));
     }
     let received_bytes = progress::load(&share, &unfinished).await.map_err(refusal_to_continue)?;
-    let lacks_room = reservations.lacks_room(&Room { share: &share, part: &unfinished, bytes: query.bytes }).await;
+    let lacks_room =
+        reservations.lacks_room(&Room { share: &share, part: &unfinished, bytes: query.bytes }).await;
     Ok(Json(FileUpload { received_bytes, path: None, is_name_taken: existing.is_some(), lacks_room }))
 }
 

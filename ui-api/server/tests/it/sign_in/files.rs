@@ -135,7 +135,8 @@ async fn one_of_four_uploads_gets_the_room_for_one() {
     // The fake disk has 512 GiB free.
     let files = ["a", "b", "c", "d"].map(|name| format!("path={name}&bytes={}&modified=50", 300_u64 << 30));
     let answers = futures::future::join_all(files.iter().map(|file| put(&anna, file, "abc"))).await;
-    let (admitted, refused): (Vec<_>, Vec<_>) = files.iter().zip(&answers).partition(|(_, it)| it.code == 200);
+    let (admitted, refused): (Vec<_>, Vec<_>) =
+        files.iter().zip(&answers).partition(|(_, it)| it.code == 200);
     assert_eq!((admitted.len(), refused.len()), (1, 3));
     for (file, answer) in &refused {
         let state = ok(anna.get(&format!("{FILES}/anna/upload?{file}")).await);
