@@ -70,6 +70,8 @@ struct State {
     channels: BTreeMap<String, Progress>,
     /// On the monotonic clock, by namespace.
     tested_at: BTreeMap<String, Duration>,
+    /// The results of tests that `channels` doesn't have yet, by the UID of the channel.
+    test_results: BTreeMap<String, Result<(), String>>,
     /// Whether each channel reports outages.
     outages: Verdicts,
 }
@@ -114,6 +116,7 @@ impl Notifier {
                 busy.remove(&ended.map_or_else(|error| error.id(), |(id, ())| id));
             }
             self.lock().channels.retain(|uid, _| self.store.by_uid(uid).is_some());
+            self.lock().test_results.retain(|uid, _| self.store.by_uid(uid).is_some());
             for channel in self.store.list(&Query::of::<NotificationChannel>()).items {
                 if busy.values().all(|uid| uid != channel.uid()) {
                     let (notifier, uid) = (self.clone(), channel.uid().to_owned());
@@ -130,13 +133,29 @@ impl Notifier {
         if !self.wait_for_test_turn(channel.namespace().unwrap_or_default()).await {
             return TestOutcome::TooSoon;
         }
-        if let Err(failure) = self.send(channel, &Message::test(self.store.clock().now())).await {
-            return TestOutcome::Failed(failure);
+        let result = self.send(channel, &Message::test(self.store.clock().now())).await;
+        self.record_test(channel, result.clone()).await;
+        result.map_or_else(TestOutcome::Failed, |()| TestOutcome::Delivered)
+    }
+
+    /// A test counts like any other delivery. Its result is in the status before the caller gets it.
+    async fn record_test(&self, channel: &NotificationChannel, result: Result<(), String>) {
+        let Some(object) = channel.uid().and_then(|uid| self.store.by_uid(&uid)) else { return };
+        let common = common_status(result.as_ref().err().map(String::as_str), &object);
+        self.lock().test_results.insert(object.uid().to_owned(), result);
+        let before = object.status_of::<NotificationChannel>().cloned().unwrap_or_default();
+        let status = serde_json::json!(NotificationChannelStatus { common, ..before });
+        if let Err(error) = self.store.update_status(&object.key(), object.uid(), status).await {
+            tracing::debug!(%error, name = object.name(), "cannot save the status of a channel");
         }
-        if let Some(progress) = self.lock().channels.get_mut(&channel.uid().unwrap_or_default()) {
-            (progress.failure, progress.failures, progress.wait) = (None, 0, None);
+    }
+
+    fn take_test_result(&self, channel: &NotificationChannel, progress: &mut Progress) {
+        let result = self.lock().test_results.remove(&channel.uid().unwrap_or_default());
+        if result.is_some() {
+            let pause = progress.note(result, channel);
+            progress.wait = pause.map(|pause| (self.settings_of(channel), self.store.clock().elapsed() + pause));
         }
-        TestOutcome::Delivered
     }
 
     /// Sends a mail with the settings that apps get.
@@ -184,6 +203,7 @@ impl Notifier {
                 .filter(|_| status.common.reason == Some(Reason::DeliveryFailed));
             Progress { status, failure: failure.map(String::from), ..Progress::default() }
         });
+        self.take_test_result(&channel, &mut progress);
         let settings = self.settings_of(&channel);
         let is_waiting =
             |(tried, until): &(String, Duration)| *tried == settings && self.store.clock().elapsed() < *until;
@@ -192,6 +212,8 @@ impl Notifier {
             let pause = progress.note(result, &channel);
             progress.wait = pause.map(|pause| (settings, self.store.clock().elapsed() + pause));
         }
+        // A test may have ended during the delivery.
+        self.take_test_result(&channel, &mut progress);
         // A missing Secret must show before the first issue fails to arrive.
         let unusable = deliver::resolve(&channel, &self.find_secrets(&channel)).err();
         progress.status.common = common_status(unusable.as_deref().or(progress.failure.as_deref()), object);

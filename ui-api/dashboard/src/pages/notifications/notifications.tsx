@@ -60,8 +60,8 @@ function ChannelRow({ channel, namespace }: { channel: NotificationChannel; name
   const ownerName = useOwnerName();
   const [kind, owner] = [texts.transports[transportOf(spec)], metadata.namespace ?? ''];
   const title = owner === namespace ? kind : texts.of(kind, ownerName(owner));
-  const isChecked = status?.observedGeneration === metadata.generation || test.isSuccess;
-  const mark = status?.reason === 'DeliveryFailed' || test.isError ? 'flaw' : isChecked ? 'ready' : 'wait';
+  const isChecked = status?.observedGeneration === metadata.generation;
+  const mark = status?.reason === 'DeliveryFailed' ? 'flaw' : isChecked ? 'ready' : 'wait';
   const close = () => {
     setChanging(false);
     test.reset();
