@@ -277,7 +277,8 @@ impl Controller for ShareController {
         let address = Some(format!("smb://{}/{}", self.host, desired.name()));
         let missing_package =
             observed.ok().and_then(|it| plan::find_missing_package(desired, it)).map(str::to_owned);
-        StatusReport { status: ShareStatus { common, address, missing_package }, conditions }
+        let available = observed.is_ok_and(|it| plan::is_available(desired, it));
+        StatusReport { status: ShareStatus { common, available, address, missing_package }, conditions }
     }
 
     fn accept_change(&self, spec: &mut Value, difference: &FieldDiff) -> Result<(), String> {

@@ -117,6 +117,9 @@ pub struct ShareStatus {
     /// Fields that every status has.
     #[serde(flatten)]
     pub common: CommonStatus,
+    /// Whether the share's users can open it over SMB.
+    #[serde(default)]
+    pub available: bool,
     /// URL of the share, such as `smb://hearth.local/movies`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,

@@ -36,6 +36,7 @@ const WRITE_ONLY_FIELDS: [&str; 3] = ["spec.sha256", "spec.passwordHash", "spec.
     printcolumn = r#"{"name":"Share","type":"string","jsonPath":".spec.share","description":"Share that contains the files"}"#,
     printcolumn = r#"{"name":"Path","type":"string","jsonPath":".spec.path","description":"File or folder in the Share"}"#,
     printcolumn = r#"{"name":"Access","type":"string","jsonPath":".spec.access","description":"Visitor permissions"}"#,
+    printcolumn = r#"{"name":"State","type":"string","jsonPath":".status.state","description":"Whether the link works"}"#,
     printcolumn = r#"{"name":"Expires","type":"string","jsonPath":".spec.expiresAt","description":"Expiry time"}"#,
     printcolumn = r#"{"name":"Visits","type":"integer","jsonPath":".status.visits","description":"Number of visits"}"#,
     printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
@@ -105,6 +106,27 @@ pub enum ItemProblem {
     Replaced,
 }
 
+/// Whether visitors can use a link, or else why not.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum LinkState {
+    /// The link works.
+    Active,
+    /// The link has expired.
+    Expired,
+    /// The link was restored from a backup, and has not been re-enabled.
+    Disabled,
+    /// Its owner is disabled or lacks the permission, or its Share leads to another directory.
+    Suspended,
+    /// The folder is unavailable, such as while its disk is ejected.
+    Unavailable,
+    /// The item was deleted, or moved to where the link cannot follow.
+    Missing,
+    /// Another file or folder is at the item's path.
+    Replaced,
+    /// Visitors have used up the upload limit.
+    Full,
+}
+
 /// Observed state of a ShareLink.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -112,6 +134,9 @@ pub struct ShareLinkStatus {
     /// Fields that every status has.
     #[serde(flatten)]
     pub common: CommonStatus,
+    /// Whether visitors can use the link, or else why not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub state: Option<LinkState>,
     /// Whether the link doesn't work because its owner is disabled or lacks the permission, or because its Share leads
     /// to another directory. It works again once that change is undone.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

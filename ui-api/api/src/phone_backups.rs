@@ -48,7 +48,7 @@ pub struct PhoneBackup {
     pub state: PhoneBackupState,
     /// When the last known photo or video arrived, in RFC 3339 format. Files from before the setup don't count.
     pub last_upload_at: Option<String>,
-    /// Why newer uploads can't be detected at the moment.
+    /// Why uploads fail, or can't be detected at the moment.
     pub obstacle: Option<PhoneBackupObstacle>,
 }
 
@@ -60,6 +60,8 @@ pub enum PhoneBackupState {
     Active,
     /// Nothing has been uploaded for 14 days, or the folder can't be checked and no upload has been detected for 28 days.
     Overdue,
+    /// The phone can't upload, for the reason in `obstacle`.
+    Blocked,
     /// No recent upload is known, and the folder can't be checked.
     Unknown,
 }
@@ -68,10 +70,14 @@ pub enum PhoneBackupState {
 pub enum PhoneBackupObstacle {
     /// The folder's disk has spun down, and Hearth doesn't wake it to check.
     DiskAsleep,
-    /// The folder's disk is missing, locked or not responding.
+    /// The folder can't be read at the moment.
     FolderUnavailable,
     /// The folder couldn't be searched completely within 10 seconds.
     FolderTooLarge,
     /// The Share no longer exists, or the user can no longer write to it.
     NoAccess,
+    /// The Share isn't available over SMB, because of its disk or of Samba.
+    ShareUnavailable,
+    /// The camera folder, or a folder above it, was renamed, moved or deleted.
+    FolderMissing,
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, newDevice, PHONE, test } from './browser';
-import { t } from './texts';
+import { defined, t } from './texts';
 
 const PICTURE = readFileSync(join(import.meta.dirname, '../public/icon-192.png'));
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
@@ -64,10 +64,10 @@ test('a relative uploads and downloads through links', async ({ browser, ownHome
   await expect(page.getByRole('main').getByRole('link', { name: 'Trip', exact: true })).toBeVisible();
   await page.goto('/links');
   const row = page.getByRole('row').filter({ hasText: t.links.withPassword });
-  await expect(row).toContainText(t.links.problems.Replaced);
+  await expect(row).toContainText(defined(t.links.problems.Replaced));
   await row.getByRole('button', { name: t.links.attachAction('Trip') }).click();
   await button(page, t.links.attach).click();
-  await expect(row).not.toContainText(t.links.problems.Replaced);
+  await expect(row).not.toContainText(defined(t.links.problems.Replaced));
   await row.getByRole('button', { name: t.links.editAction('Trip') }).click();
   await page.getByLabel(t.links.lifetime).selectOption(t.links.forever);
   await button(page, t.links.save).click();

@@ -101,6 +101,7 @@ impl UploadLog {
         let records = guard.get_or_insert_with(|| Records::load(store));
         let (key, share) = (setting.key(user), find_writable_share(store, user, &setting.share));
         let obstacle = match &share {
+            Some(share) if share.status.as_ref().is_none_or(|it| !it.available) => Some(Obstacle::ShareUnavailable),
             Some(share) => records.refresh((store, backends), (&key, setting), share, occasion).await.err(),
             None => Some(Obstacle::NoAccess),
         };
@@ -158,7 +159,10 @@ impl Records {
         }
         let (at, folder) = locate(store, share, &setting.path).ok_or(Obstacle::FolderUnavailable)?;
         if let Some(disk) = find_resting_disk(store, backends, &folder, occasion).await? {
-            return if schedule::rules_out_upload(disk.idle_seconds) {
+            // The folder cannot have returned without waking its disk.
+            return if self.searches.get(key).is_some_and(|last| last.result == Err(Obstacle::FolderMissing)) {
+                Err(Obstacle::FolderMissing)
+            } else if schedule::rules_out_upload(disk.idle_seconds) {
                 Ok(())
             } else {
                 Err(Obstacle::DiskAsleep)
@@ -169,6 +173,9 @@ impl Records {
         let found = clock.timeout(TIMEOUT, search).await.and_then(Result::ok);
         let result = match found {
             Some(latest) if latest.is_cut_short => Err(Obstacle::FolderTooLarge),
+            Some(latest) if latest.at.is_none() && is_missing(store, backends, &at).await => {
+                Err(Obstacle::FolderMissing)
+            }
             Some(_) => Ok(()),
             None => Err(Obstacle::FolderUnavailable),
         };
@@ -181,6 +188,12 @@ impl Records {
         }
         result
     }
+}
+
+/// A search finds nothing in a folder that is absent, just as in one without new photos.
+async fn is_missing(store: &Store, backends: &Backends, at: &FileRef) -> bool {
+    let found = store.clock().timeout(TIMEOUT, backends.files.inspect(at)).await;
+    found.and_then(Result::ok).is_some_and(|file| file.is_none_or(|file| !file.is_directory))
 }
 
 /// Returns the camera folder, and the Folder that contains it.

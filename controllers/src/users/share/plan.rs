@@ -99,6 +99,14 @@ fn wait_until_usable(desired: &Desired<Share>, observed: &ShareObservation) -> P
     Plan::wait(wait_for_machine(Reason::BackendUnavailable, message, desired.now))
 }
 
+/// Whether Samba serves the directory. It also does while the Share is paused, has drifted or lacks an optional module.
+pub(super) fn is_available(desired: &Desired<Share>, observed: &ShareObservation) -> bool {
+    let section = observed.machine.shares.get(desired.name());
+    section.is_some_and(|it| it.is_in_effect && it.config.uid == desired.uid())
+        && observed.machine.samba == SambaState::Running
+        && observed.folder_wait.is_none()
+}
+
 pub(super) fn find_missing_package(
     desired: &Desired<Share>,
     observed: &ShareObservation,

@@ -131,7 +131,7 @@ endpoints! {
     AttachShareLink(namespace, name): POST "/hearth/v1/links/{namespace}/{name}/attach"
         { access: Permission("update shares"), body: LinkAttachRequest }
 
-    /// Looks for the items of the share links that the caller may list, and updates each link's path and `status.itemProblem`.
+    /// Looks for the items of the share links that the caller may list, and updates each link's path and `status.state`.
     CheckShareLinks: POST "/hearth/v1/link-check" { access: SignedIn }
 
     /// Revokes a share link.

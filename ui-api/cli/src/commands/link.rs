@@ -10,7 +10,7 @@ use hearth_api::endpoints::files::{
 };
 use hearth_api::links::{LinkAttachRequest, LinkExpiry, LinkExpiryRequest, LinkRequest, NewLink};
 use hearth_kinds::ShareLink;
-use hearth_kinds::share_link::{ItemProblem, LinkAccess};
+use hearth_kinds::share_link::{LinkAccess, LinkState};
 use hearth_meta::Time;
 use hearth_meta::duration;
 use hearth_meta::quantity::parse_bytes;
@@ -215,36 +215,18 @@ async fn list(client: &Client, out: &Output) -> Result<(), Failure> {
     let _ = client.call_raw(CheckShareLinks {}).await;
     let items = client.list_objects(&*find_kind("sharelink")?, None).await?;
     let mut has_problems = false;
-    let mut table = Table::new(&["NAME", "USER", "PATH", "ACCESS", "EXPIRES", "VISITS"]);
+    let mut table = Table::new(&["NAME", "USER", "PATH", "ACCESS", "STATUS", "EXPIRES", "VISITS"]);
     for item in &items {
         let ShareLink { metadata, spec, status } = parse_link(item)?;
-        let problem = status.as_ref().and_then(|status| status.item_problem);
-        has_problems |= problem.is_some();
+        let state = status.as_ref().and_then(|status| status.state);
+        has_problems |= matches!(state, Some(LinkState::Missing | LinkState::Replaced));
         table.push(vec![
             metadata.name.unwrap_or_default(),
             metadata.namespace.unwrap_or_default(),
             format!("{}/{}", spec.share, spec.path),
-            format!(
-                "{:?}{}{}",
-                spec.access,
-                if spec.has_password { ", password protected" } else { "" },
-                if spec.disabled {
-                    " (disabled)"
-                } else if status.as_ref().is_some_and(|status| status.suspended) {
-                    " (suspended)"
-                } else {
-                    match problem {
-                        Some(ItemProblem::Missing) => " (not working: item missing)",
-                        Some(ItemProblem::Replaced) => " (not working: item replaced)",
-                        None => "",
-                    }
-                }
-            ),
-            match spec.expires_at {
-                Some(end) if end.0 <= client.now() => "expired".to_owned(),
-                Some(end) => out.time(end.0),
-                None => "never".to_owned(),
-            },
+            format!("{:?}{}", spec.access, if spec.has_password { ", password protected" } else { "" }),
+            describe_state(state).to_owned(),
+            spec.expires_at.map_or("never".to_owned(), |end| out.time(end.0)),
             status.map_or(0, |status| status.visits).to_string(),
         ]);
     }
@@ -258,6 +240,19 @@ async fn list(client: &Client, out: &Output) -> Result<(), Failure> {
     }
     out.answer(json!({ "items": items }));
     Ok(())
+}
+
+fn describe_state(state: Option<LinkState>) -> &'static str {
+    state.map_or("-", |state| match state {
+        LinkState::Active => "active",
+        LinkState::Expired => "expired",
+        LinkState::Disabled => "disabled",
+        LinkState::Suspended => "suspended",
+        LinkState::Unavailable => "folder unavailable",
+        LinkState::Missing => "item missing",
+        LinkState::Replaced => "item replaced",
+        LinkState::Full => "upload limit reached",
+    })
 }
 
 fn find<'a>(links: &'a [ShareLink], name: &str) -> Result<&'a ShareLink, Failure> {

@@ -8,9 +8,9 @@ use std::time::Duration;
 use axum::http::StatusCode;
 use hearth_controllers::network::home::is_hosted;
 use hearth_engine::{Key, Object, Query, Store, WriteOptions};
-use hearth_kinds::share_link::LinkAccess;
+use hearth_kinds::share_link::{ItemProblem, LinkAccess, LinkState};
 use hearth_kinds::{Folder, HOUSEHOLD, Share, ShareLink, ShareLinkStatus, User};
-use hearth_meta::{SignedDuration, text};
+use hearth_meta::{Reason, SignedDuration, text};
 use hearth_wire::ApiError;
 use serde_json::json;
 use tokio_util::sync::CancellationToken;
@@ -134,17 +134,60 @@ pub(crate) fn check(store: &Store, link: &Object) -> Result<ActiveUser, Refusal>
     if has_expired(store, &link, SignedDuration::ZERO) { Err(Refusal::Expired) } else { Ok(user) }
 }
 
-/// Deletes a link that has ended or has expired long ago, and otherwise records whether it is suspended.
+/// Returns what a visitor of the link finds. `refusal` is that of [`find_user`].
+fn find_state(store: &Store, link: &Object, refusal: Option<Refusal>) -> LinkState {
+    let (spec, status) = (link.spec_of::<ShareLink>(), link.status_of::<ShareLink>());
+    let share = spec.and_then(|spec| find_share(store, &spec.share));
+    let folder = share.as_ref().and_then(|share| find_folder(store, share.read::<Share>().ok()?));
+    let is_folder_away = folder.is_none_or(|folder| {
+        matches!(
+            folder.common().reason,
+            Some(Reason::FolderMissing | Reason::UnsafePath | Reason::ApprovalRequired)
+        )
+    });
+    let limit = spec.and_then(|spec| spec.max_bytes);
+    match (refusal, status.and_then(|status| status.item_problem)) {
+        (Some(Refusal::Suspended), _) => LinkState::Suspended,
+        (Some(Refusal::Disabled), _) => LinkState::Disabled,
+        _ if has_expired(store, link, SignedDuration::ZERO) => LinkState::Expired,
+        _ if refusal.is_some() || is_folder_away => LinkState::Unavailable,
+        (_, Some(ItemProblem::Missing)) => LinkState::Missing,
+        (_, Some(ItemProblem::Replaced)) => LinkState::Replaced,
+        _ if limit.zip(status).is_some_and(|(limit, status)| status.received_bytes >= limit) => LinkState::Full,
+        _ => LinkState::Active,
+    }
+}
+
+/// Returns the time until the next link expires, but at most [`CHECK_INTERVAL`].
+fn find_next_check(store: &Store) -> Duration {
+    let (links, now) = (store.all_of::<ShareLink>(), store.clock().now());
+    let ends = links.iter().filter_map(|link| link.spec.expires_at.as_ref()).filter(|end| end.0 >= now);
+    ends.map(|end| end.0.duration_since(now).unsigned_abs() + Duration::from_secs(1))
+        .fold(CHECK_INTERVAL, Duration::min)
+}
+
+/// Brings the stored links up to date. A store that may be an older copy is left alone.
+pub(crate) async fn update_all(store: &Store) {
+    for link in store.list(&Query::of::<ShareLink>()).items {
+        if store.observe_only().is_none()
+            && let Err(error) = update(store, &link).await
+        {
+            tracing::warn!(?error, name = link.name(), "cannot update a share link");
+        }
+    }
+}
+
+/// Deletes a link that has ended or has expired long ago, and otherwise records whether it works.
 async fn update(store: &Store, link: &Object) -> Result<(), ApiError> {
     let (options, refusal) = (WriteOptions::controller("links"), find_user(store, link).err());
     if refusal == Some(Refusal::Revoked) || has_expired(store, link, KEPT_AFTER_EXPIRY) {
         return remove_object(store, link, &options).await;
     }
-    let suspended = refusal == Some(Refusal::Suspended);
-    if suspended != link.status_of::<ShareLink>().is_some_and(|status| status.suspended) {
+    let (suspended, state) = (refusal == Some(Refusal::Suspended), Some(find_state(store, link, refusal)));
+    if state != link.status_of::<ShareLink>().and_then(|status| status.state) {
         let change = move |old: &Object| {
             let status = old.status_of::<ShareLink>().cloned().unwrap_or_default();
-            Ok(json!(ShareLinkStatus { suspended, ..status }))
+            Ok(json!(ShareLinkStatus { state, suspended, ..status }))
         };
         store.change_status(&link.key(), &options, change).await.map_err(ApiError::internal)?;
     }
@@ -157,20 +200,16 @@ pub(super) async fn maintain(store: Store, closing: CancellationToken) {
         let Ok(mut users) = store.watch(Query::of::<User>(), None) else { return };
         let Ok(mut shares) = store.watch(Query::of::<Share>(), None) else { return };
         let Ok(mut folders) = store.watch(Query::of::<Folder>(), None) else { return };
+        let Ok(mut links) = store.watch(Query::of::<ShareLink>(), None) else { return };
         loop {
-            for link in store.list(&Query::of::<ShareLink>()).items {
-                if store.observe_only().is_none()
-                    && let Err(error) = update(&store, &link).await
-                {
-                    tracing::warn!(?error, name = link.name(), "cannot update a share link");
-                }
-            }
+            update_all(&store).await;
             tokio::select! {
                 () = closing.cancelled() => return,
                 change = users.next() => if change.is_none() { break },
                 change = shares.next() => if change.is_none() { break },
                 change = folders.next() => if change.is_none() { break },
-                () = store.clock().sleep(CHECK_INTERVAL) => {}
+                change = links.next() => if change.is_none() { break },
+                () = store.clock().sleep(find_next_check(&store)) => {}
             }
         }
     }

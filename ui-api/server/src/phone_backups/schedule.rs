@@ -42,7 +42,7 @@ impl Search {
             // Only a search after the deadline can show that the deadline was missed.
             _ if is_overdue(now) && !is_overdue(self.at) => Duration::ZERO,
             Occasion::Request => REQUEST_INTERVAL.max(self.duration * REST_FACTOR),
-            Occasion::Background if is_overdue(now) => OVERDUE_INTERVAL,
+            Occasion::Background if is_overdue(now) || self.result == Err(Obstacle::FolderMissing) => OVERDUE_INTERVAL,
             Occasion::Background => BACKGROUND_INTERVAL,
         };
         now.duration_since(self.at).unsigned_abs() >= interval
@@ -80,10 +80,12 @@ pub(super) fn state(
     let quiet = now.duration_since(last_upload.unwrap_or(since));
     let is_recent = quiet < OVERDUE_AFTER;
     match obstacle {
-        _ if is_recent && last_upload.is_some() => State::Active,
-        // A phone without access is known not to have uploaded anything.
-        None | Some(Obstacle::NoAccess) if is_recent => State::Waiting,
-        None | Some(Obstacle::NoAccess) => State::Overdue,
+        Some(Obstacle::NoAccess | Obstacle::ShareUnavailable | Obstacle::FolderMissing) => State::Blocked,
+        None | Some(Obstacle::DiskAsleep | Obstacle::FolderTooLarge) if is_recent && last_upload.is_some() => {
+            State::Active
+        }
+        None if is_recent => State::Waiting,
+        None => State::Overdue,
         // A lasting obstacle must not suppress the warning forever.
         Some(_) if quiet >= UNDETECTED_AFTER => State::Overdue,
         Some(_) => State::Unknown,
@@ -113,7 +115,11 @@ mod tests {
             (Some(5), Some(Obstacle::DiskAsleep), 2 * DEADLINE + 5, State::Overdue),
             (None, Some(Obstacle::FolderTooLarge), 2 * DEADLINE, State::Overdue),
             (None, Some(Obstacle::FolderUnavailable), 1, State::Unknown),
-            (Some(5), Some(Obstacle::NoAccess), 2 * DEADLINE, State::Overdue),
+            (Some(5), Some(Obstacle::NoAccess), 2 * DEADLINE, State::Blocked),
+            (Some(5), Some(Obstacle::NoAccess), 6, State::Blocked),
+            (Some(5), Some(Obstacle::FolderMissing), 6, State::Blocked),
+            (Some(5), Some(Obstacle::ShareUnavailable), 6, State::Blocked),
+            (Some(5), Some(Obstacle::FolderUnavailable), 6, State::Unknown),
         ] {
             let found = state(hour(0), last_upload.map(hour), obstacle, hour(now));
             assert_eq!(found, expected, "{last_upload:?} {obstacle:?} {now}");

@@ -66,12 +66,15 @@ fn print(backup: &PhoneBackup, out: &Output) {
         PhoneBackupState::Waiting => "Waiting for the first photo",
         PhoneBackupState::Active => "Active",
         PhoneBackupState::Overdue => "Overdue",
+        PhoneBackupState::Blocked => "Not working",
         PhoneBackupState::Unknown => "Unknown",
     };
     let obstacle = backup.obstacle.map_or("", |obstacle| match obstacle {
         PhoneBackupObstacle::DiskAsleep => " (the disk is asleep, so the folder wasn't checked)",
         PhoneBackupObstacle::FolderUnavailable => " (the folder is unavailable; check its disk)",
         PhoneBackupObstacle::FolderTooLarge => " (the folder is too large to check; choose a smaller one)",
+        PhoneBackupObstacle::ShareUnavailable => " (the share is unavailable; see `hearth health`)",
+        PhoneBackupObstacle::FolderMissing => " (the folder was renamed, moved or deleted)",
         PhoneBackupObstacle::NoAccess => " (the user can no longer write to the share)",
     });
     let servers = Vec::from_iter([&backup.server, &backup.ip_address].into_iter().flatten().cloned());

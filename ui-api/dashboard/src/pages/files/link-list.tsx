@@ -6,7 +6,6 @@ import { useCurrentUser } from '../../api/session';
 import { useUserNames } from '../../api/users';
 import { LinksExposure } from '../../components/links-exposure';
 import { useConnectionReason } from '../../components/use-action';
-import { useNow } from '../../lib/clock';
 import { bytes, fullDate } from '../../lib/format';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
@@ -70,19 +69,19 @@ export function LinkList() {
 
 function LinkRow({ link, onOpen }: { link: ShareLink; onOpen: (dialog: DialogName) => void }) {
   const { metadata, spec, status } = link;
-  const [names, now, unavailable] = [useUserNames(), useNow(), useConnectionReason()];
+  const [names, unavailable] = [useUserNames(), useConnectionReason()];
   const { name: me, hasAccount } = useCurrentUser();
   const user = metadata.namespace ?? me;
   const isOwn = hasAccount && user === me;
-  const isActive = !spec.disabled && !status?.suspended;
-  const canAttach = (isOwn || !hasAccount) && !spec.disabled && (status?.itemProblem || status?.suspended);
+  const state = status?.state ?? 'Active';
+  const isEditable = state !== 'Disabled' && state !== 'Suspended';
+  const canAttach = (isOwn || !hasAccount) && ['Missing', 'Replaced', 'Suspended'].includes(state);
   const button = (dialog: DialogName, label: string, fullLabel: (title: string) => string) => (
     <Button look="link" aria-label={fullLabel(titleOf(link))} unavailable={unavailable} onClick={() => onOpen(dialog)}>
       {label}
     </Button>
   );
-  const end = spec.expiresAt ? new Date(spec.expiresAt) : undefined;
-  const endOrExpired = end && (end <= now ? texts.expired : fullDate(end, false));
+  const end = spec.expiresAt ? fullDate(new Date(spec.expiresAt), false) : texts.forever;
   return (
     <tr>
       <th scope="row">
@@ -95,13 +94,12 @@ function LinkRow({ link, onOpen }: { link: ShareLink; onOpen: (dialog: DialogNam
       <td data-label={texts.purpose}>
         <div>
           {texts[spec.access ?? 'Download']}
-          {spec.disabled && (
+          {state === 'Disabled' && (
             <p className="small">
               <a href={paths.restoreChecklist}>{t.restores.checklist.disabled}</a>
             </p>
           )}
-          {status?.suspended && <p className="small">{texts.suspended}</p>}
-          {isActive && status?.itemProblem && <p className="small">{texts.problems[status.itemProblem]}</p>}
+          {texts.problems[state] && <p className="small">{texts.problems[state]}</p>}
           {spec.hasPassword && <p className="small soft">{texts.withPassword}</p>}
           {spec.access === 'Upload' && (
             <p className="small soft">{texts.received(bytes(status?.receivedBytes ?? 0), bytes(spec.maxBytes ?? 0))}</p>
@@ -114,12 +112,12 @@ function LinkRow({ link, onOpen }: { link: ShareLink; onOpen: (dialog: DialogNam
           <p className="small soft">{status?.lastVisitAt && <Time at={status.lastVisitAt} />}</p>
         </div>
       </td>
-      <td data-label={texts.ends}>{endOrExpired ?? texts.forever}</td>
+      <td data-label={texts.ends}>{state === 'Expired' ? texts.expired : end}</td>
       <td>
         <div className="link-actions">
           {canAttach && button('attach', texts.attach, texts.attachAction)}
-          {isOwn && isActive && button('copy', texts.copy, texts.copyAction)}
-          {(isOwn || !hasAccount) && isActive && button('edit', texts.edit, texts.editAction)}
+          {isOwn && isEditable && button('copy', texts.copy, texts.copyAction)}
+          {(isOwn || !hasAccount) && isEditable && button('edit', texts.edit, texts.editAction)}
           {button('revoke', texts.revoke, texts.revokeAction)}
         </div>
       </td>

@@ -66,7 +66,7 @@ function Choices({ user }: { user?: string }) {
 }
 
 function Status({ backup: { state, lastUploadAt, obstacle, share, path } }: { backup: PhoneBackup }) {
-  const isUndetected = state === 'Overdue' && obstacle && obstacle !== 'NoAccess';
+  const isUndetected = state === 'Overdue' && obstacle;
   return (
     <section>
       <h1>{isUndetected ? texts.undetected : texts.states[state]}</h1>
@@ -80,7 +80,7 @@ function Status({ backup: { state, lastUploadAt, obstacle, share, path } }: { ba
       </p>
       {obstacle && <p className="soft">{texts.obstacles[obstacle]}</p>}
       {state === 'Overdue' && !obstacle && <p className="soft">{texts.overdueHint}</p>}
-      {lastUploadAt && obstacle !== 'NoAccess' && (
+      {lastUploadAt && state !== 'Blocked' && (
         <a className="btn main" href={paths.folder({ share, path })}>
           {texts.folder.open}
         </a>

@@ -67,11 +67,12 @@ export function stateOf(entry: Entry): [MarkName, string] {
   const { states } = texts;
   if (entry.received) return entry.received.isAvailable ? ['ready', states.shared] : ['wait', states.unavailable];
   const { summary, reason } = (entry.share ?? entry.source)?.status ?? {};
-  if (summary === 'Ready' && isPrivate(entry)) return ['ready', states.private];
-  if (summary === 'Ready') return isShared(entry) ? ['ready', states.shared] : ['stopped', states.unshared];
+  const isAvailable = entry.share ? entry.share.status?.available : summary === 'Ready';
+  if (isAvailable && isPrivate(entry)) return ['ready', states.private];
+  if (isAvailable) return isShared(entry) ? ['ready', states.shared] : ['stopped', states.unshared];
   if (!reason || summary === 'Progressing' || summary === 'Removing' || reason === 'DependencyNotReady')
     return ['busy', states.busy];
   if (reason === 'FolderMissing') return ['wait', states.missing];
-  if (reason === 'BackendUnavailable') return ['flaw', states.unavailable];
-  return [summary === 'Paused' ? 'paused' : 'need', capitalise(t.reasons[reason]?.state ?? states.unavailable)];
+  if (reason === 'BackendUnavailable' || summary === 'Paused') return ['flaw', states.unavailable];
+  return ['need', capitalise(t.reasons[reason]?.state ?? states.unavailable)];
 }

@@ -49,10 +49,12 @@ export const links: Translation['links'] = {
   emptyHint: 'Wähle eine Datei oder einen Ordner aus und sende jemandem ohne Konto einen Link.',
   item: 'Datei oder Ordner',
   of: (name: string) => `Erstellt von ${name}`,
-  suspended: 'Gesperrt, bis der Besitzer wieder Zugriff auf den ursprünglichen Ordner hat',
   problems: {
     Missing: 'Funktioniert nicht: Die Datei oder der Ordner wurde gelöscht oder verschoben',
     Replaced: 'Funktioniert nicht: Die Datei oder der Ordner wurde ersetzt',
+    Suspended: 'Gesperrt, bis der Besitzer wieder Zugriff auf den ursprünglichen Ordner hat',
+    Unavailable: 'Funktioniert nicht: Der Ordner ist nicht verfügbar',
+    Full: 'Upload-Limit erreicht',
   },
   attach: 'Verknüpfen',
   attachAction: (name: string) => `Den Link zu ${name} mit einem anderen Element verknüpfen`,

@@ -45,6 +45,7 @@ export const photos: Translation['photos'] = {
       Waiting: 'Verbinde jetzt eine Sync-App auf deinem Handy.',
       Active: 'Dein Handy lädt Fotos auf diesen Server hoch.',
       Overdue: 'Dein Handy hat seit mindestens 14 Tagen nichts hochgeladen.',
+      Blocked: 'Dein Handy kann keine Fotos hochladen.',
       Unknown: 'Dein Kameraordner kann gerade nicht geprüft werden.',
     },
     waiting: 'Warten auf das erste Foto …',
@@ -55,7 +56,10 @@ export const photos: Translation['photos'] = {
     obstacles: {
       DiskAsleep:
         'Die Festplatte ist im Ruhezustand und wird für die Prüfung nicht geweckt. Der nächste Upload weckt sie auf.',
-      FolderUnavailable: 'Der Ordner ist nicht verfügbar. Prüfe, ob seine Festplatte angeschlossen und entsperrt ist.',
+      FolderUnavailable: 'Der Ordner lässt sich gerade nicht lesen.',
+      ShareUnavailable: 'Die Freigabe ist nicht verfügbar. Prüfe, ob ihre Festplatte angeschlossen und entsperrt ist.',
+      FolderMissing:
+        'Der Ordner wurde umbenannt, verschoben oder gelöscht. Mache das rückgängig oder wähle einen anderen.',
       FolderTooLarge:
         'Der Ordner ist zu groß, um ihn auf neue Fotos zu prüfen. Wähle einen Ordner, den nur dein Handy nutzt.',
       NoAccess:

@@ -46,11 +46,13 @@ export const links = {
   emptyHint: 'Select a file or folder and create a link to share it with someone who has no account.',
   item: 'File or folder',
   of: (name: string) => `Created by ${name}`,
-  suspended: 'Suspended until its owner has access to the original folder again',
   problems: {
     Missing: 'Not working: the file or folder was deleted or moved',
     Replaced: 'Not working: another file or folder has taken its place',
-  },
+    Suspended: 'Suspended until its owner has access to the original folder again',
+    Unavailable: 'Not working: the folder is unavailable',
+    Full: 'Upload limit reached',
+  } as Record<string, string>,
   attach: 'Attach',
   attachAction: (name: string) => `Attach the link to ${name} to another item`,
   attachText:

@@ -43,6 +43,7 @@ export const photos = {
       Waiting: 'Now connect a sync app on your phone.',
       Active: 'Your phone is uploading photos to this server.',
       Overdue: 'Your phone hasn’t uploaded anything for at least 14 days.',
+      Blocked: 'Your phone can’t upload photos.',
       Unknown: 'Your camera folder can’t be checked right now.',
     },
     waiting: 'Waiting for the first photo…',
@@ -52,7 +53,9 @@ export const photos = {
     obstacles: {
       DiskAsleep:
         'The disk is asleep, and Hearth doesn’t wake it to check for new photos. The next upload will wake it.',
-      FolderUnavailable: 'The folder is unavailable. Check that its disk is connected and unlocked.',
+      FolderUnavailable: 'The folder can’t be read right now.',
+      ShareUnavailable: 'The share is unavailable. Check that its disk is connected and unlocked.',
+      FolderMissing: 'The folder was renamed, moved or deleted. Put it back, or choose another folder.',
       FolderTooLarge: 'The folder is too large to check for new photos. Choose a folder that only your phone uses.',
       NoAccess: 'You no longer have write access to this share. Choose another folder, or ask an admin for access.',
     },

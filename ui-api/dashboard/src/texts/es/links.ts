@@ -49,10 +49,12 @@ export const links: Translation['links'] = {
   emptyHint: 'Selecciona un archivo o una carpeta y envía un enlace a alguien sin cuenta.',
   item: 'Archivo o carpeta',
   of: (name: string) => `Creado por ${name}`,
-  suspended: 'Suspendido hasta que su propietario vuelva a tener acceso a la carpeta original',
   problems: {
     Missing: 'No funciona: el archivo o la carpeta se eliminó o se movió',
     Replaced: 'No funciona: otro archivo o carpeta ocupa su lugar',
+    Suspended: 'Suspendido hasta que su propietario vuelva a tener acceso a la carpeta original',
+    Unavailable: 'No funciona: la carpeta no está disponible',
+    Full: 'Límite de subida alcanzado',
   },
   attach: 'Vincular',
   attachAction: (name: string) => `Vincular el enlace de ${name} a otro elemento`,

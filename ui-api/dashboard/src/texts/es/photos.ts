@@ -45,6 +45,7 @@ export const photos: Translation['photos'] = {
       Waiting: 'Ahora conecta una app de sincronización en tu teléfono.',
       Active: 'Tu teléfono está subiendo fotos a este servidor.',
       Overdue: 'Tu teléfono lleva al menos 14 días sin subir nada.',
+      Blocked: 'Tu teléfono no puede subir fotos.',
       Unknown: 'Ahora no se puede comprobar tu carpeta de cámara.',
     },
     waiting: 'Esperando la primera foto…',
@@ -55,7 +56,10 @@ export const photos: Translation['photos'] = {
     obstacles: {
       DiskAsleep:
         'El disco está en reposo y Hearth no lo activa para buscar fotos nuevas. La próxima subida lo activará.',
-      FolderUnavailable: 'La carpeta no está disponible. Comprueba que su disco está conectado y desbloqueado.',
+      FolderUnavailable: 'Ahora no se puede leer la carpeta.',
+      ShareUnavailable:
+        'El recurso compartido no está disponible. Comprueba que su disco está conectado y desbloqueado.',
+      FolderMissing: 'La carpeta se renombró, se movió o se eliminó. Deshaz el cambio o elige otra.',
       FolderTooLarge:
         'La carpeta es demasiado grande para buscar fotos nuevas. Elige una carpeta que solo use tu teléfono.',
       NoAccess:

@@ -49,10 +49,12 @@ export const links: Translation['links'] = {
   emptyHint: 'Sélectionnez un fichier ou un dossier, et envoyez un lien à quelqu’un qui n’a pas de compte.',
   item: 'Fichier ou dossier',
   of: (name: string) => `Créé par ${name}`,
-  suspended: 'Suspendu jusqu’à ce que son propriétaire ait de nouveau accès au dossier d’origine',
   problems: {
     Missing: 'Ne fonctionne plus, car le fichier ou le dossier a été supprimé ou déplacé',
     Replaced: 'Ne fonctionne plus, car un autre fichier ou dossier a pris sa place',
+    Suspended: 'Suspendu jusqu’à ce que son propriétaire ait de nouveau accès au dossier d’origine',
+    Unavailable: 'Ne fonctionne pas, car le dossier est indisponible',
+    Full: 'Limite d’envoi atteinte',
   },
   attach: 'Associer',
   attachAction: (name: string) => `Associer le lien vers ${name} à un autre élément`,

@@ -45,6 +45,7 @@ export const photos: Translation['photos'] = {
       Waiting: 'Connectez maintenant une appli de synchronisation sur votre téléphone.',
       Active: 'Votre téléphone envoie ses photos sur ce serveur.',
       Overdue: 'Votre téléphone n’a rien envoyé depuis au moins 14 jours.',
+      Blocked: 'Votre téléphone ne peut pas envoyer de photos.',
       Unknown: 'Votre dossier photo ne peut pas être vérifié pour le moment.',
     },
     waiting: 'En attente de la première photo…',
@@ -55,7 +56,9 @@ export const photos: Translation['photos'] = {
     obstacles: {
       DiskAsleep:
         'Le disque est en veille, et Hearth ne le réveille pas pour chercher de nouvelles photos. Le prochain envoi le réveillera.',
-      FolderUnavailable: 'Le dossier est indisponible. Vérifiez que son disque est branché et déverrouillé.',
+      FolderUnavailable: 'Le dossier est illisible pour le moment.',
+      ShareUnavailable: 'Le partage est indisponible. Vérifiez que son disque est branché et déverrouillé.',
+      FolderMissing: 'Le dossier a été renommé, déplacé ou supprimé. Remettez-le en place, ou choisissez-en un autre.',
       FolderTooLarge:
         'Le dossier est trop volumineux pour y chercher de nouvelles photos. Choisissez un dossier réservé à votre téléphone.',
       NoAccess:

@@ -18,9 +18,30 @@ pub(super) async fn check_uploads(store: &Store, machine: &MachineAccess) -> Vec
     checks
 }
 
+fn describe_obstacle(user: &str, obstacle: Option<PhoneBackupObstacle>) -> Check {
+    let message = match obstacle {
+        Some(PhoneBackupObstacle::NoAccess) => {
+            text!(PhoneHasNoAccess, "{user} can no longer write to the share with the camera folder")
+        }
+        Some(PhoneBackupObstacle::FolderMissing) => {
+            text!(PhoneFolderMissing, "{user}'s camera folder was renamed, moved or deleted")
+        }
+        // The share's disk, or Samba, has an issue of its own.
+        _ => {
+            let message = text!(PhoneShareUnavailable, "the share with {user}'s camera folder is unavailable");
+            return Check::ok(CHECK, message).unknown();
+        }
+    };
+    let advice = text!(
+        ChooseCameraFolder,
+        "undo that change, or choose another folder under Files → Phone backup and in the sync app"
+    );
+    Check::warning(CHECK, message, advice)
+}
+
 fn describe(user: &str, state: PhoneBackupState, obstacle: Option<PhoneBackupObstacle>) -> Check {
-    let is_unchecked = obstacle.is_some_and(|obstacle| obstacle != PhoneBackupObstacle::NoAccess);
     let check = match state {
+        PhoneBackupState::Blocked => describe_obstacle(user, obstacle),
         PhoneBackupState::Active => {
             Check::ok(CHECK, text!(PhoneUploadRecent, "{user}'s phone has uploaded photos recently"))
         }
@@ -35,7 +56,7 @@ fn describe(user: &str, state: PhoneBackupState, obstacle: Option<PhoneBackupObs
             ),
         )
         .unknown(),
-        PhoneBackupState::Overdue if is_unchecked => Check::warning(
+        PhoneBackupState::Overdue if obstacle.is_some() => Check::warning(
             CHECK,
             text!(
                 PhoneUploadUndetected,

@@ -69,7 +69,7 @@ pub(super) async fn list_shared(
             time_machine: spec.time_machine,
             address: share.status_of::<Share>().and_then(|status| status.address.clone()),
             machine_address: machine_address.cloned(),
-            is_available: share.is_ready() || share.common().reason == Some(Reason::Drifted),
+            is_available: share.status_of::<Share>().is_some_and(|status| status.available),
         })
     });
     Json(items.collect())

@@ -65,10 +65,41 @@ async fn members_manage_only_their_own_phone_backup() {
     assert_eq!(list(&anna).await, json!([]));
 }
 
+async fn until_state(client: &ApiClient, expected: Value) {
+    let poll = async {
+        loop {
+            let backup = list(client).await[0].take();
+            if json!([backup["state"], backup["obstacle"]]) == expected {
+                return;
+            }
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(60), poll).await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn recent_upload_does_not_hide_that_uploads_fail() {
+    let home = Household::start().await;
+    let anna = join(&home, "anna", "Member").await;
+    ok(send(&anna, Method::PUT, "anna", json!({})).await);
+    upload(&anna, "Photos/Camera/a.jpg", 1, b"photo").await;
+    until_state(&anna, json!(["Active", null])).await;
+
+    ok(anna.post("/hearth/v1/files/anna/move", &json!({ "path": "Photos", "to": "Pictures" })).await);
+    until_state(&anna, json!(["Blocked", "FolderMissing"])).await;
+    assert_eq!(find_check(&home).await["status"], "Warning");
+
+    let read_only = json!({ "spec": { "write": [], "read": ["anna"] } });
+    ok(home.root.merge("/apis/hearth.dev/v1/namespaces/anna/shares/anna", &read_only).await);
+    until_state(&anna, json!(["Blocked", "NoAccess"])).await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn upload_ends_the_warning_and_is_remembered() {
     let home = Household::start().await;
     let anna = join(&home, "anna", "Member").await;
+    ok(send(&anna, Method::PUT, "anna", json!({ "path": "Camera" })).await);
     set_up_earlier(&home, 15).await;
     assert_eq!(find_check(&home).await["status"], "Warning");
     assert_eq!(ok(send(&anna, Method::PUT, "anna", json!({ "warn": false })).await)["state"], "Overdue");

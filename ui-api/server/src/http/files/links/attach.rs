@@ -18,7 +18,7 @@ use super::manage::{check_enabled, check_may_link, find_link, find_user, write_o
 use crate::auth::sign_in::{forbidden, invalid};
 use crate::endpoint::JsonBody;
 use crate::files::links::items::Target;
-use crate::files::links::{binding, has_expired};
+use crate::files::links::{binding, has_expired, update_all};
 use crate::http::files::share::OpenShare;
 
 /// A list isn't held up for longer by a slow disk. The check then continues in the background.
@@ -35,6 +35,7 @@ pub(super) async fn check_all(
             AccessRequest::resource("list", (labels::GROUP, "sharelinks", ""), &link.key().namespace, "");
         caller.is_allowed(&right) && !has_expired(&links.store, link, SignedDuration::ZERO)
     });
+    let store = links.store.clone();
     let checks = futures::stream::iter(listed).for_each_concurrent(CONCURRENT_CHECKS, move |link| {
         let links = links.clone();
         // A link whose disk is unavailable keeps its last status.
@@ -43,6 +44,7 @@ pub(super) async fn check_all(
         }
     });
     let _ = tokio::time::timeout(CHECK_WAIT, tokio::spawn(checks)).await;
+    update_all(&store).await;
     StatusCode::NO_CONTENT
 }
 

@@ -34,7 +34,7 @@ async fn replaced_file_is_served_only_after_attaching() {
     store_file(&anna, "trip/b.pdf", "private").await;
     assert_eq!(visitor.get("content?path=b.pdf").await.code, 404);
     assert_eq!(begin(&home, &link, None).await.code, 404);
-    assert_eq!(show(&anna, &link).await["status"]["itemProblem"], "Replaced");
+    assert_eq!(show(&anna, &link).await["status"]["state"], "Replaced");
 
     let admin = join(&home, "ben", "Admin").await;
     assert_eq!(attach(&admin, &link, json!({})).await.code, 403);
