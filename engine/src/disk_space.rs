@@ -16,6 +16,8 @@ pub(crate) const SMALL_DISK_DIVISOR: u64 = 16;
 pub struct DiskSpace {
     pub free_bytes: u64,
     pub total_bytes: u64,
+    /// Whether no file can be created for lack of inodes. `free_bytes` is 0 then.
+    pub is_out_of_inodes: bool,
 }
 
 impl DiskSpace {
@@ -26,8 +28,10 @@ impl DiskSpace {
     pub fn of(folder: &Path) -> std::io::Result<Self> {
         let found = statvfs(folder)?;
         // Without free inodes no file can be created. File systems without a limit report 0 of 0.
-        let free_blocks = if found.f_files == 0 || found.f_favail > 0 { found.f_bavail } else { 0 };
+        let is_out_of_inodes = found.f_files > 0 && found.f_favail == 0;
+        let free_blocks = if is_out_of_inodes { 0 } else { found.f_bavail };
         Ok(Self {
+            is_out_of_inodes,
             free_bytes: free_blocks.saturating_mul(found.f_frsize),
             total_bytes: found.f_blocks.saturating_mul(found.f_frsize),
         })

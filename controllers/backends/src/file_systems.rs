@@ -33,6 +33,9 @@ pub trait FileSystems: Send + Sync {
 pub struct Space {
     pub free_bytes: u64,
     pub total_bytes: u64,
+    /// Whether no file can be created for lack of inodes. `free_bytes` is 0 then.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_out_of_inodes: bool,
 }
 
 impl Observation for Space {}

@@ -15,6 +15,8 @@
 //!   `DiskFull` if its disk is nearly full. If the directory was replaced by a copy, the status changes, which makes
 //!   its containers mount the copy.
 
+use std::collections::BTreeMap;
+
 use async_trait::async_trait;
 use disk_space::LowSpace;
 use first_owner::FirstOwner;
@@ -32,6 +34,7 @@ use hearth_kinds::{App, Container, DataPolicy, Disk, Folder, Volume, VolumeStatu
 use hearth_meta::{FieldDiff, ObjectRef, Reason, Text, Time, text};
 use serde_json::Value;
 
+use crate::storage::disk::find_uuids;
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
 use crate::support::triggers::wait_for_machine;
@@ -57,6 +60,8 @@ pub struct VolumeObservation {
     low_space: Option<LowSpace>,
     /// The state of the Folder that the data moves to, if the Volume names one.
     destination: Option<Destination>,
+    /// The file system of the Disk that holds the app's data, unless that is unknown.
+    disk_uuids: Option<BTreeMap<String, String>>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -113,15 +118,18 @@ impl Controller for VolumeController {
         let mut resources = Vec::new();
         for listed in self.backends.volumes.list().await.map_err(unavailable)? {
             let state = self.backends.volumes.inspect(&listed.data_dir).await.map_err(unavailable)?;
-            let has_low_space = self.low_space(&listed.data_dir.instance, &state, false).await.is_some();
+            let volume = self.store.by_uid(&listed.marker);
+            // With the status in the fingerprint, the listing notices every end of a shortage that the status reports.
+            let was_low = volume.as_ref().is_some_and(|it| it.common().reason == Some(Reason::DiskFull));
+            let low_space = self.low_space(&listed.data_dir.instance, &state, was_low).await;
             // A directory without a Volume is retained data. Without a lineage it is never removed as an
             // orphan.
-            let has_volume = self.store.by_uid(&listed.marker).is_some();
+            let has_volume = volume.is_some();
             resources.push(ExternalResource {
                 uid: listed.marker,
                 lineage: if has_volume { self.store.lineage().to_owned() } else { String::new() },
                 name: format!("{}/{}", listed.data_dir.instance, listed.data_dir.path),
-                fingerprint: format!("{state:?} {has_low_space}"),
+                fingerprint: format!("{state:?} {low_space:?} {was_low}"),
                 store_version: 0,
                 keep_until: None,
             });
@@ -141,7 +149,11 @@ impl Controller for VolumeController {
         let was_low =
             desired.object.status.as_ref().is_some_and(|s| s.common.reason == Some(Reason::DiskFull));
         let low_space = self.low_space(&desired.object.spec.instance, &data_dir, was_low).await;
-        Ok(VolumeObservation { data_dir, first_owner, low_space, destination })
+        let app = self.store.by_uid(&desired.object.spec.instance);
+        let disk =
+            app.as_ref().and_then(|app| app.status_of::<App>()).map(|status| status.storage.as_deref());
+        let disk_uuids = disk.and_then(|disk| find_uuids(&self.store, disk));
+        Ok(VolumeObservation { data_dir, first_owner, low_space, destination, disk_uuids })
     }
 
     fn diff(&self, desired: &Desired<Volume>, observed: &VolumeObservation) -> Comparison {
@@ -198,6 +210,13 @@ impl Controller for VolumeController {
         let before = desired.object.status.clone().unwrap_or_default();
         let common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
         let mut status = VolumeStatus { common, ..before };
+        // The record stays until the data is found elsewhere, also if another drive takes the Disk's name.
+        if let Ok(VolumeObservation { data_dir, disk_uuids: Some(uuids), .. }) = observed
+            && (status.disk_uuids.is_empty()
+                || matches!(data_dir, DataDirState::Present(dir) if has_marker(dir, desired)))
+        {
+            status.disk_uuids.clone_from(uuids);
+        }
         if let Ok(VolumeObservation { data_dir: DataDirState::Present(dir), .. }) = observed
             && has_marker(dir, desired)
         {

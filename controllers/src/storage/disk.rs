@@ -14,6 +14,7 @@
 //! - **When a NAS refuses the mount or does not respond** the status names the cause, and stays so during further
 //!   attempts.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -55,14 +56,19 @@ pub(crate) struct DiskController {
 }
 
 impl DiskController {
-    async fn is_full(&self, disk: &Disk, observed: Option<&ObservedDisk>) -> bool {
-        let was_full = disk.status.as_ref().is_some_and(|it| it.common.reason == Some(Reason::DiskFull));
+    async fn find_shortage(&self, disk: &Disk, observed: Option<&ObservedDisk>) -> Option<Shortage> {
+        let before = was_full(disk).then_some(Shortage::Space);
         // While the NAS is not responding, the previous result applies.
         if disk.spec.is_network() && observed.is_none_or(|it| it.state != DiskState::Mounted) {
-            return was_full;
+            return before;
         }
-        self.file_systems.space(&mount_point(disk.name())).await.map_or(was_full, |it| is_low(it, was_full))
+        let space = self.file_systems.space(&mount_point(disk.name())).await;
+        space.map_or(before, |space| Shortage::of(space, before.is_some()))
     }
+}
+
+fn was_full(disk: &Disk) -> bool {
+    disk.status.as_ref().is_some_and(|it| it.common.reason == Some(Reason::DiskFull))
 }
 
 pub(crate) struct DiskObservation {
@@ -77,8 +83,8 @@ pub(crate) struct DiskObservation {
     missing_members: Vec<String>,
     /// The storage pool that this Disk belongs to.
     pool: Option<String>,
-    /// Whether the disk is full. This is meaningless while it is not mounted.
-    is_full: bool,
+    /// Why the disk is full. This is meaningless while it is not mounted.
+    shortage: Option<Shortage>,
 }
 
 /// Whether the Disk was mounted when it was last observed, and is meant to stay so.
@@ -88,6 +94,17 @@ pub(crate) fn is_usable(store: &Store, name: &str) -> bool {
             && disk.spec_of::<Disk>().is_some_and(|spec| !spec.ejected)
             && !disk.is_terminating()
     })
+}
+
+/// Returns the file system UUIDs behind a Disk, by Disk name: its own, or those of a storage pool's members. The result
+/// is empty for Hearth's own disk and for a NAS, and `None` if one of the Disks was removed.
+pub(crate) fn find_uuids(store: &Store, disk: Option<&str>) -> Option<BTreeMap<String, String>> {
+    let Some(name) = disk else { return Some(BTreeMap::new()) };
+    let (disk, mut uuids) = (store.find::<Disk>("", name)?, BTreeMap::new());
+    for name in disk.spec.combine.iter().map(String::as_str).chain([name]) {
+        uuids.extend(store.find::<Disk>("", name)?.spec.uuid.clone().map(|uuid| (name.to_owned(), uuid)));
+    }
+    Some(uuids)
 }
 
 /// Returns the time at which a user last requested a retry, which makes the machine reconnect to a NAS.
@@ -137,9 +154,10 @@ impl Controller for DiskController {
             let disk = disk_ref(&object);
             // One unreadable disk does not make the others unavailable.
             let observed = self.disks.inspect(&disk).await;
-            let is_full = self.is_full(&object, observed.as_ref().ok()).await;
+            let shortage = self.find_shortage(&object, observed.as_ref().ok()).await;
             let condition = FileSystemCondition::observe(&self.store, &*self.checks, &object).await.ok();
-            let fingerprint = format!("{condition:?} {observed:?} {is_full}");
+            // With the status in it, a shortage that began and ended between two listings is noticed too.
+            let fingerprint = format!("{condition:?} {observed:?} {shortage:?} {}", was_full(&object));
             // Without a lineage it is never an orphan.
             let (DiskRef { uid, name, .. }, lineage) = (disk, String::new());
             resources.push(ExternalResource {
@@ -182,7 +200,7 @@ impl Controller for DiskController {
                 .cloned()
                 .collect(),
             pool: disks.iter().find(combines_it).map(|it| it.name().to_owned()),
-            is_full: self.is_full(&desired.object, Some(&disk)).await,
+            shortage: self.find_shortage(&desired.object, Some(&disk)).await,
             disk,
         })
     }
@@ -237,13 +255,17 @@ impl Controller for DiskController {
         let damaged = observed.ok().and_then(|it| it.condition.explain(desired, outcome));
         let outcome = damaged.as_ref().unwrap_or(outcome);
         // A storage pool writes new files to its other members.
-        let is_full =
-            observed.is_ok_and(|it| it.is_full && it.pool.is_none() && it.disk.state == DiskState::Mounted);
-        let full = Outcome::Waiting(Wait::new(
-            Reason::DiskFull,
-            text!(DiskIsFull, "The disk is full; delete files, or move some to another disk"),
-        ));
-        let outcome = if is_full && matches!(outcome, Outcome::InSync) { &full } else { outcome };
+        let in_use = observed.ok().filter(|it| it.pool.is_none() && it.disk.state == DiskState::Mounted);
+        let full = in_use.and_then(|it| it.shortage).map(|shortage| {
+            let message = match shortage {
+                Shortage::Space => {
+                    text!(DiskIsFull, "The disk is full; delete files, or move some to another disk")
+                }
+                Shortage::Inodes => Shortage::describe_inodes(),
+            };
+            Outcome::Waiting(Wait::new(Reason::DiskFull, message))
+        });
+        let outcome = full.as_ref().filter(|_| matches!(outcome, Outcome::InSync)).unwrap_or(outcome);
         let ready = if spec.ejected { Reason::Ejected } else { Reason::InSync };
         status.common = outcome.common_status(desired.deleting, observed.map(|_| ()), ready);
         let is_ready = observed.map(|_| status.common.summary == Some(Summary::Ready));
@@ -277,9 +299,26 @@ fn describe(status: &mut DiskStatus, desired: &Desired<Disk>, disk: &ObservedDis
     };
 }
 
-/// Whether free space is low. Once low, it must reach twice the threshold to recover, so that the status doesn't flap.
-pub(crate) fn is_low(space: Space, was_low: bool) -> bool {
-    let Space { free_bytes, total_bytes } = space;
-    let free_bytes = if was_low { free_bytes / 2 } else { free_bytes };
-    DiskSpace { free_bytes, total_bytes }.is_low()
+/// What a full disk has run out of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Shortage {
+    Space,
+    Inodes,
+}
+
+impl Shortage {
+    /// Once space is low, it must reach twice the threshold to recover, so that the status doesn't flap.
+    pub(crate) fn of(space: Space, was_low: bool) -> Option<Self> {
+        let Space { free_bytes, total_bytes, is_out_of_inodes } = space;
+        let free_bytes = if was_low { free_bytes / 2 } else { free_bytes };
+        let shortage = if is_out_of_inodes { Self::Inodes } else { Self::Space };
+        DiskSpace { free_bytes, total_bytes, is_out_of_inodes }.is_low().then_some(shortage)
+    }
+
+    pub(crate) fn describe_inodes() -> Text {
+        text!(
+            DiskOutOfInodes,
+            "The disk has run out of inodes, so no new files can be created; delete many small files, such as a cache"
+        )
+    }
 }

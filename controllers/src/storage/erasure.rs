@@ -1,7 +1,8 @@
 //! An Erasure is a one-time request to wipe and format physical drives, which an admin must approve. It prepares the
 //! drives for a Disk (storage for users' files) or for a BackupTarget. This controller carries out the request.
 //!
-//! - **Reads** what the machine has recorded of this request, and which file systems Disks and backups need.
+//! - **Reads** what the machine has recorded of this request, and which file systems Disks, backups, apps and
+//!   Folders need.
 //! - **Triggered by** the Erasure. It polls for the approval every few seconds.
 //! - **Never** tries twice. The machine records the attempt before it writes anything, and refuses drives that are in
 //!   use or have changed since the user confirmed them.
@@ -16,8 +17,8 @@ use hearth_engine::controller::{
     Blocked, Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step,
     StepContext, StepError, Unavailable,
 };
-use hearth_engine::{Query, Store};
-use hearth_kinds::{BackupTarget, Disk, Erasure, ErasureStatus};
+use hearth_engine::{Object, Query, Store};
+use hearth_kinds::{BackupTarget, Disk, Erasure, ErasureStatus, Folder, Volume};
 use hearth_meta::{Reason, Text, text};
 
 use crate::support::approval::CheckApproval;
@@ -43,19 +44,28 @@ pub(crate) struct ErasureObservation {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Erase(String);
 
-/// Lists the file system UUIDs of all Disks and backup drives, which must not be erased. `repaired` is the UUID of a
-/// RAID 1 mirror that is getting a replacement drive. It is left out, so that a former drive of that mirror can be
-/// erased and added again.
+/// Lists the file system UUIDs of all Disks, of backup drives, and of drives with the data of an app or a Folder. These
+/// must not be erased. `repaired` is the UUID of a RAID 1 mirror that is getting a replacement drive. It is left out, so
+/// that a former drive of that mirror can be erased and added again.
 pub fn needed_file_systems(store: &Store, repaired: Option<&str>) -> Vec<String> {
-    let [disks, targets] =
-        [Query::of::<Disk>(), Query::of::<BackupTarget>()].map(|query| store.list(&query).items);
+    let [disks, targets, volumes, folders] =
+        [Query::of::<Disk>(), Query::of::<BackupTarget>(), Query::of::<Volume>(), Query::of::<Folder>()]
+            .map(|query| store.list(&query).items);
     // Read as JSON, so that an object which does not match its kind still protects its drive.
-    let of_disks =
-        disks.iter().filter_map(|it| it.spec()["uuid"].as_str()).filter(|uuid| Some(*uuid) != repaired);
+    let of_disks = disks.iter().filter_map(|it| it.spec()["uuid"].as_str()).map(str::to_owned);
+    let of_data = volumes.iter().chain(&folders).flat_map(|it| list_data_file_systems(it));
     of_disks
-        .chain(targets.iter().filter_map(|it| it.spec()["disk"]["uuid"].as_str()))
-        .map(str::to_owned)
+        .chain(of_data)
+        .filter(|uuid| Some(uuid.as_str()) != repaired)
+        .chain(targets.iter().filter_map(|it| it.spec()["disk"]["uuid"].as_str()).map(str::to_owned))
         .collect()
+}
+
+/// Lists the UUIDs of the file systems on which the data of a Volume or a Folder was last found.
+pub fn list_data_file_systems(object: &Object) -> Vec<String> {
+    let status = object.status();
+    let of_disks = status["diskUuids"].as_object().into_iter().flat_map(|uuids| uuids.values());
+    of_disks.chain([&status["fileSystemUuid"]]).filter_map(|uuid| uuid.as_str()).map(str::to_owned).collect()
 }
 
 /// Returns why a new backup target cannot be used while its drive has not been erased. The message is the same if the

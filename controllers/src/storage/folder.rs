@@ -11,7 +11,7 @@
 //! - **When the directory or its disk is missing** the Folder is `Waiting`, and its apps are stopped until it is back.
 //! - **When its NAS does not respond** it is `Waiting` too, but its apps are left running.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -23,11 +23,11 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::folder::STANDARD_FOLDERS;
-use hearth_kinds::paths::split_reference;
+use hearth_kinds::paths::{split_path, split_reference};
 use hearth_kinds::{Container, Disk, Folder, FolderStatus, HOUSEHOLD, MediaServer, Share};
 use hearth_meta::{Reason, Text, labels, text};
 
-use crate::storage::disk::is_usable;
+use crate::storage::disk::{find_uuids, is_usable};
 use crate::storage::offered::{key, offered_folders};
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_by_summary;
@@ -56,6 +56,8 @@ pub struct FolderObservation {
     usable_disks: BTreeSet<String>,
     /// The Folder's previous directory, if its path was just changed and files may remain there.
     left_behind: Option<String>,
+    /// The file systems of the Disks that hold the folder, unless one of those was removed.
+    disk_uuids: Option<BTreeMap<String, String>>,
 }
 
 impl FolderController {
@@ -96,7 +98,14 @@ impl FolderController {
         let disks = self.store.list(&Query::of::<Disk>()).items;
         let usable_disks =
             disks.iter().map(|disk| disk.name().to_owned()).filter(|it| is_usable(&self.store, it));
-        Ok(FolderObservation { folder, used_by, usable_disks: usable_disks.collect(), left_behind })
+        let disk_uuids = find_uuids(&self.store, split_path(&folder.path).map(|(disk, _)| disk));
+        Ok(FolderObservation {
+            folder,
+            used_by,
+            usable_disks: usable_disks.collect(),
+            left_behind,
+            disk_uuids,
+        })
     }
 }
 
@@ -227,12 +236,18 @@ impl Controller for FolderController {
         let common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
         let conditions = vec![ready_by_summary(observed, &common)];
         let mut status = FolderStatus { common, ..desired.object.status.clone().unwrap_or_default() };
-        if let Ok(FolderObservation { folder, used_by, left_behind, .. }) = observed {
+        if let Ok(FolderObservation { folder, used_by, left_behind, disk_uuids, .. }) = observed {
             status.storage =
                 folder.placement.place.disk().filter(|_| desired.object.spec.path.is_none()).map(Into::into);
             status.used_by = used_by.iter().cloned().collect();
+            let is_found = matches!(folder.state, FolderState::Present { .. })
+                && find_problem(&desired.object, folder).is_none();
+            // The record stays until the files are found elsewhere, also if another drive takes the Disk's name.
+            if let Some(uuids) = disk_uuids.as_ref().filter(|_| is_found || status.disk_uuids.is_empty()) {
+                status.disk_uuids.clone_from(uuids);
+            }
             if let FolderState::Present { disk, .. } = &folder.state
-                && find_problem(&desired.object, folder).is_none()
+                && is_found
             {
                 former_paths::record(&mut status.former_paths, left_behind.as_deref(), &folder.path, desired);
                 // A UUID that cannot be read has not changed.

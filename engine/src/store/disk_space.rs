@@ -27,6 +27,9 @@ impl Param for DiskSpace {
 
 impl DiskSpace {
     fn to_text(self) -> Text {
+        if self.is_out_of_inodes {
+            return text!(NoFreeInodes, "no free inodes (too many files)");
+        }
         text!(
             FreeOfTotal,
             "{free} free of {total}",
@@ -75,6 +78,14 @@ impl Inner {
     pub(super) fn low_disk_space(&self) -> Option<Text> {
         // Unknown is not low: if the disk is full, the write itself fails.
         let space = self.disk_space().filter(DiskSpace::is_low)?;
+        if space.is_out_of_inodes {
+            return Some(text!(
+                OwnDiskOutOfInodes,
+                "the disk that holds {folder} has run out of inodes, so no new files can be created. Delete many small \
+                 files, such as a cache. You can still delete, pause and stop apps",
+                folder = self.data_dir().display()
+            ));
+        }
         Some(text!(
             OwnDiskFull,
             "the disk that holds {folder} is nearly full ({space}), and new objects need {floor} of free space. \

@@ -3,6 +3,8 @@
 //! A Disk is a mounted file system that can store Folders, and a Share offers a Folder over SMB. The data disk is the
 //! file system that holds Hearth's own data.
 
+use std::collections::BTreeMap;
+
 use hearth_meta::labels::ACCEPTED;
 use hearth_meta::name::check_dns_label;
 use hearth_meta::resource::Gate;
@@ -103,6 +105,10 @@ pub struct FolderStatus {
     /// count as a backup of this folder.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file_system_uuid: Option<String>,
+    /// File system UUIDs of the Disks on which the data was last found, by Disk name. Hearth doesn't erase their drives,
+    /// even after the Disks are removed.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub disk_uuids: BTreeMap<String, String>,
     /// Name of the Disk that holds the files. It differs from `spec.storage` until a move is complete.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<String>,
@@ -169,7 +175,8 @@ impl Kind for Folder {
     const RIGHTS: Rights = Rights::Read;
     /// The agent's copy includes the last known location, so that an agent that lost its store doesn't replace a
     /// missing directory with an empty one.
-    const PLACEMENT: Placement = Placement::Agent { status_fields: &["path", "disk", "fileSystemUuid"] };
+    const PLACEMENT: Placement =
+        Placement::Agent { status_fields: &["path", "disk", "fileSystemUuid", "diskUuids"] };
     const LOCALITY: Locality = Locality::Placed;
     const GATE: Option<Gate> = Some(|new, old, list| {
         crate::placement::check_storage(new, old, list)

@@ -174,6 +174,11 @@ impl HealthIssueStatus {
         self.common.message.as_ref().filter(|_| !RAW.contains(&self.check.as_str()))
     }
 
+    /// Returns when the current or last occurrence began.
+    pub fn began_at(&self) -> Option<&Time> {
+        self.returned_at.as_ref().or(self.since.as_ref())
+    }
+
     pub fn is_open(&self) -> bool {
         self.resolved_at.is_none()
     }

@@ -2,6 +2,8 @@
 //! directory disappears, Hearth doesn't recreate it automatically, because the app would then start with empty data and
 //! hide the loss.
 
+use std::collections::BTreeMap;
+
 use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
@@ -96,6 +98,10 @@ pub struct VolumeStatus {
     /// Identifies the directory on the disk. It changes when the directory is replaced, even by an exact copy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub directory_id: Option<String>,
+    /// File system UUIDs of the Disks on which the data was last found, by Disk name. Hearth doesn't erase their drives,
+    /// even after the Disks are removed.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub disk_uuids: BTreeMap<String, String>,
     /// The Folder that has taken over the data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub folder: Option<String>,
@@ -136,7 +142,7 @@ const MAX_PART_LENGTH: usize = 220;
 impl Kind for Volume {
     /// Members may not create Volumes, because they could mount other users' data.
     const RIGHTS: Rights = Rights::DecideDrift;
-    const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
+    const PLACEMENT: Placement = Placement::Declared { status_fields: &["diskUuids"] };
     const LOCALITY: Locality = Locality::Placed;
     const APP_PART: Option<AppPart> =
         Some(AppPart { restore_order: 3, is_running: false, recorded_status: Some(&["madeAt", "folder"]) });

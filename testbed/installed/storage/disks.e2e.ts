@@ -305,12 +305,12 @@ test('photos beside their only backup are not green, nor after that drive is pul
 
     await timed('the drive is pulled while Home is open', async () => {
       await safe.pull();
-      await expect(line).toContainText(t.safety.sentences.Missing, { timeout: 120_000 });
+      await expect(line).toContainText(t.safety.sentences.Disconnected, { timeout: 120_000 });
       await expect(line.locator('.ready')).toHaveCount(0);
       await anna.goto(`${DASHBOARD}/backups`);
-      await expect(heading(anna)).toContainText(t.safety.sentences.Missing);
+      await expect(heading(anna)).toContainText(t.safety.sentences.Disconnected);
       await expect(anna.getByRole('main').locator('.ready')).toHaveCount(0);
-      expect(await server.run('hearth backup status')).toMatch(/folder\/photos +Missing/);
+      expect(await server.run('hearth backup status')).toMatch(/folder\/photos +Disconnected/);
       expect(JSON.parse(await server.run('hearth status -o json 2>/dev/null')).lastBackup).toBeNull();
     });
   }),

@@ -50,7 +50,9 @@ pub enum Rating {
     TestFailed,
     /// The item's backup target is present, but cannot be opened or does not accept new backups.
     Unusable,
-    /// The item's backups or their location have disappeared.
+    /// The disk with the item's backups is not connected, although it is built in or a disk with data is missing too.
+    Disconnected,
+    /// The item's backups have disappeared, or their disk was erased.
     Missing,
     /// The item's newest backup is damaged.
     Damaged,

@@ -2,6 +2,7 @@
 
 use hearth_kinds::disk::{NfsSource, SmbSource};
 use hearth_kinds::erasure::ErasedDrive;
+use hearth_meta::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -40,6 +41,9 @@ pub struct Drive {
     /// The mirror that the drive dropped out of. The drive can be erased to rejoin that mirror despite
     /// `obstacle`.
     pub former_mirror: Option<String>,
+    /// The Apps and Folders whose data is on the drive although it isn't mounted, such as after its Disk was removed.
+    #[serde(default)]
+    pub holds: Vec<ObjectRef>,
     pub partitions: Vec<Partition>,
     /// The drive's self-reported health; null if it reports none.
     pub condition: Option<DriveCondition>,
@@ -67,6 +71,8 @@ pub struct Partition {
     pub mount_point: Option<String>,
     /// The name of the Disk that it belongs to.
     pub disk: Option<String>,
+    /// The name of its removed Disk, if apps or Folders still need it. They work again once it is added under this name.
+    pub former_disk: Option<String>,
     /// Whether it can be added as a Disk without changes.
     pub can_be_added: bool,
 }
@@ -79,6 +85,19 @@ pub struct MountedDisk {
     pub total_bytes: u64,
     /// Up to 200 top-level directories, which can be added as Folders.
     pub directories: Vec<String>,
+}
+
+/// An item of `GET /hearth/v1/storage/uses`: a Disk that holds data, and what depends on it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct DiskUse {
+    pub disk: String,
+    /// Name of the Machine with the data.
+    pub node: String,
+    /// Whether the Disk was removed, although the data is still needed.
+    pub is_removed: bool,
+    /// The Apps, Folders and Shares that are unavailable while the Disk is ejected, missing or removed.
+    pub dependents: Vec<ObjectRef>,
 }
 
 /// The body of `POST /hearth/v1/storage/erase`, which creates an Erasure and, for new drives, their Disk or BackupTarget.

@@ -32,6 +32,8 @@ test('two drives become an encrypted mirror, and the photos move there', async (
   );
   await expectAccessible(page);
   await press(t.storage.disk.eject);
+  await expect(page.getByRole('dialog')).toContainText(t.storage.disk.stops(t.shares.names.photos));
+  await page.getByRole('dialog').getByRole('button', { name: t.storage.disk.eject }).click();
   await expect(page.getByText(t.storage.disk.ejected)).toBeVisible();
   await press(t.storage.disk.mount);
   await press(t.storage.key.unlock);
@@ -61,4 +63,19 @@ test('the drive with the backups says so', async ({ ownHome }) => {
   );
   await page.goto('/disks');
   await expect(page.getByRole('listitem').filter({ hasText: t.storage.drives.backups })).toContainText('FAKE-7F2K');
+});
+
+test('a removed disk with data is not offered for erasing, and returns under its name', async ({ ownHome }) => {
+  const { page, server } = await ownHome();
+  await server.cli('disk', 'add', 'tank', '/dev/sdb');
+  await server.cli('disk', 'move', 'folder/photos', 'tank');
+  await page.goto('/disks');
+  await page.getByRole('button', { name: t.storage.disk.remove, exact: true }).click();
+  await expect(page.getByRole('dialog')).toContainText(t.storage.disk.stops(t.shares.names.photos));
+  await page.getByRole('dialog').getByRole('button', { name: t.storage.disk.remove }).click();
+  await expect(page.getByText(t.storage.removed('tank', t.shares.names.photos))).toBeVisible();
+  const drive = page.getByRole('listitem').filter({ hasText: t.storage.drives.holds(t.shares.names.photos) });
+  await drive.getByRole('button', { name: t.storage.drives.add }).click();
+  await expect(page.getByLabel(t.storage.name)).toHaveValue('tank');
+  await expect(drive.getByText(t.storage.drives.erase)).toHaveCount(0);
 });

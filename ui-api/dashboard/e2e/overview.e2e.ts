@@ -37,7 +37,7 @@ async function expectOneClickFromHome(page: Page, examples: string[]): Promise<v
     if (!words) throw new Error(`${reason} has no words`);
     const isOfFolder = issue?.affected[0]?.object.kind === 'Folder';
     const app = issue?.affected[0]?.object.name === 'immich' ? 'Immich' : 'Jellyfin';
-    const subject = isOfFolder ? 'Media' : app;
+    const subject = issue?.cause?.object.kind === 'Disk' ? 'tank' : isOfFolder ? 'Media' : app;
     const name = issue?.affected.length === 0 ? 'Household' : subject;
     const usual = issue ? (words.title?.(name) ?? `${name} ${words.state}`) : 'Setting up Jellyfin';
     const title = TITLES_WITH_MACHINE[reason] ?? usual;

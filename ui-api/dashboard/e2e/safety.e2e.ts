@@ -50,11 +50,11 @@ test('photos beside their only backup are not green, nor after that drive is pul
     storage.drives['FAKE-7F2K'].device = null;
     backups.disks = [];
   });
-  await expect(line(page)).toContainText(t.safety.sentences.Missing);
+  await expect(line(page)).toContainText(t.safety.sentences.Disconnected);
   await page.goto('/backups');
-  await expect(heading(page)).toContainText(t.safety.sentences.Missing);
+  await expect(heading(page)).toContainText(t.safety.sentences.Disconnected);
   await expect(row(page, startingWith(t.backups.items.folder(t.shares.names.photos)))).toContainText(
-    t.safety.ratings.Missing,
+    t.safety.ratings.Disconnected,
   );
   await expect(ticks(page)).toHaveCount(0);
   await expectAccessible(page);

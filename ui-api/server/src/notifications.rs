@@ -154,7 +154,8 @@ impl Notifier {
         let result = self.lock().test_results.remove(&channel.uid().unwrap_or_default());
         if result.is_some() {
             let pause = progress.note(result, channel);
-            progress.wait = pause.map(|pause| (self.settings_of(channel), self.store.clock().elapsed() + pause));
+            progress.wait =
+                pause.map(|pause| (self.settings_of(channel), self.store.clock().elapsed() + pause));
         }
     }
 

@@ -101,7 +101,9 @@ impl UploadLog {
         let records = guard.get_or_insert_with(|| Records::load(store));
         let (key, share) = (setting.key(user), find_writable_share(store, user, &setting.share));
         let obstacle = match &share {
-            Some(share) if share.status.as_ref().is_none_or(|it| !it.available) => Some(Obstacle::ShareUnavailable),
+            Some(share) if share.status.as_ref().is_none_or(|it| !it.available) => {
+                Some(Obstacle::ShareUnavailable)
+            }
             Some(share) => records.refresh((store, backends), (&key, setting), share, occasion).await.err(),
             None => Some(Obstacle::NoAccess),
         };

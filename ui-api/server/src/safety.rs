@@ -164,7 +164,7 @@ impl Situation {
         if presence == Presence::Unplugged
             && self.items.iter().any(|data| data.site.is_missing && data.site.node == MAIN)
         {
-            presence = Presence::Missing;
+            presence = Presence::Disconnected;
         }
         let name = target.metadata.name.as_deref().unwrap_or_default();
         Located { name, target, status, site: Site::on(MAIN, hardware), presence }
@@ -195,7 +195,8 @@ impl Situation {
 
     fn assess_backup(&self, data: &Data, target: &Located<'_>) -> ItemBackup {
         let status = &target.status;
-        let is_usable = target.presence != Presence::Missing && status.unusable.is_none();
+        let is_usable =
+            matches!(target.presence, Presence::There | Presence::Unplugged) && status.unusable.is_none();
         let of_object =
             status.latest.iter().find(|latest| latest.item == data.item && latest.uid == data.uid);
         let latest = of_object.filter(|latest| data.is_saved_in(latest));
@@ -204,6 +205,7 @@ impl Situation {
             _ if target.excludes(data) => Rating::Excluded,
             _ if data.inclusion == Inclusion::Undecided => Rating::Undecided,
             Some(_) if target.presence == Presence::Missing => Rating::Missing,
+            Some(_) if target.presence == Presence::Disconnected => Rating::Disconnected,
             Some(_) if status.unusable.is_some() => Rating::Unusable,
             Some(latest) if latest.newer_is_damaged => Rating::Damaged,
             Some(latest) if target.may_have_lost_newer(latest) => Rating::Missing,
@@ -353,6 +355,7 @@ pub(crate) fn describe(rating: Rating, items: &[&str]) -> Text {
         Rating::Unusable => {
             text!(TargetDoesNotWork, "the backup target for {names} is not working")
         }
+        Rating::Disconnected => text!(BackupDiskDisconnected, "the backup disk for {names} is not connected"),
         Rating::Missing => text!(BackupsAreMissing, "the backups of {names} are missing"),
         Rating::Damaged => text!(BackupsAreDamaged, "the backups of {names} are damaged"),
         Rating::NoBackup => text!(NoCompleteBackup, "there is no complete backup of {names}"),

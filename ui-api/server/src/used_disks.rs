@@ -5,6 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use hearth_agent_client::mirror::readings::Readings;
+use hearth_backends::file_systems::Space;
 use hearth_backends::sensors::{Mount, MountAccess};
 use hearth_backends::{BackendError, Backends};
 use hearth_controllers::storage::folder::find_folder;
@@ -69,16 +70,18 @@ pub(crate) fn list_in(store: &Store, readings: &Readings) -> Result<Vec<UsedDisk
 }
 
 pub(crate) fn space_in(readings: &Readings, path: &str) -> Result<DiskSpace, String> {
-    readings
-        .space(path)
-        .map(|space| DiskSpace { free_bytes: space.free_bytes, total_bytes: space.total_bytes })
+    readings.space(path).map(to_disk_space)
+}
+
+pub(crate) fn to_disk_space(Space { free_bytes, total_bytes, is_out_of_inodes }: Space) -> DiskSpace {
+    DiskSpace { free_bytes, total_bytes, is_out_of_inodes }
 }
 
 async fn read_space(backends: &Backends, directory: &str) -> Result<DiskSpace, String> {
     let answer = tokio::time::timeout(SPACE_TIMEOUT, backends.file_systems.space(directory)).await;
     let space =
         answer.map_err(|_| "it is not responding".to_owned())?.map_err(|it| it.message().to_owned())?;
-    Ok(DiskSpace { free_bytes: space.free_bytes, total_bytes: space.total_bytes })
+    Ok(to_disk_space(space))
 }
 
 fn group(store: &Store, data_dir: &Path, mounts: &[Mount]) -> Vec<UsedDisk> {

@@ -334,7 +334,7 @@ impl Disks for Machine {
             });
             let directories = found.map(|it| it.directories.clone()).unwrap_or_default();
             Some(DiskContents {
-                space: Space { free_bytes: DISK_BYTES / 2, total_bytes: DISK_BYTES },
+                space: Space { free_bytes: DISK_BYTES / 2, total_bytes: DISK_BYTES, is_out_of_inodes: false },
                 directories,
             })
         })

@@ -16,7 +16,11 @@ impl FileSystems for Machine {
         let is_full = self.read_state(|state| {
             state.disk.full.iter().any(|it| std::path::Path::new(host_path).starts_with(it))
         });
-        Ok(Space { free_bytes: if is_full { 0 } else { DISK_BYTES / 2 }, total_bytes: DISK_BYTES })
+        Ok(Space {
+            free_bytes: if is_full { 0 } else { DISK_BYTES / 2 },
+            total_bytes: DISK_BYTES,
+            is_out_of_inodes: false,
+        })
     }
 
     async fn replaced_mounts(&self, container: &ObservedContainer) -> Result<Vec<String>, BackendError> {

@@ -288,7 +288,9 @@ impl Files for Machine {
     }
 
     async fn shared_space(&self, at: &FileRef) -> Result<Space, BackendError> {
-        self.read_files(at, |_, _| Ok(Space { free_bytes: DISK_BYTES / 2, total_bytes: DISK_BYTES }))
+        self.read_files(at, |_, _| {
+            Ok(Space { free_bytes: DISK_BYTES / 2, total_bytes: DISK_BYTES, is_out_of_inodes: false })
+        })
     }
 
     async fn has_deleted_files(&self, at: &FileRef) -> Result<bool, BackendError> {

@@ -144,8 +144,10 @@ impl Survey {
             if let DataDirState::Present(directory) = &state
                 && let Ok(space) = backends.file_systems.space(&directory.host_path).await
             {
-                let space = DiskSpace { free_bytes: space.free_bytes, total_bytes: space.total_bytes };
-                self.add(&directory.host_path, space.is_low());
+                let (total_bytes, is_out_of_inodes) = (space.total_bytes, space.is_out_of_inodes);
+                let is_low = |free_bytes| DiskSpace { free_bytes, total_bytes, is_out_of_inodes }.is_low();
+                // A warning begins at the threshold, and ends at twice that.
+                self.add(&directory.host_path, [space.free_bytes, space.free_bytes / 2].map(is_low));
             }
             self.add(&listed.data_dir.to_string(), state);
         }

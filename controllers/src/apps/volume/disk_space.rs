@@ -7,7 +7,7 @@ use hearth_backends::volumes::DataDirState;
 use hearth_meta::{Text, text};
 
 use super::VolumeController;
-use crate::storage::disk::is_low;
+use crate::storage::disk::Shortage;
 
 /// A nearly full disk. It omits the amount of free space, which would change the status all the time.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -16,6 +16,8 @@ pub(super) enum LowSpace {
     OnDisk(String),
     /// An unnamed disk, identified by a directory on it.
     AtPath(String),
+    /// The disk has too many files.
+    OutOfInodes,
 }
 
 impl VolumeController {
@@ -28,8 +30,9 @@ impl VolumeController {
         was_low: bool,
     ) -> Option<LowSpace> {
         let DataDirState::Present(dir) = data_dir else { return None };
-        if !is_low(self.backends.file_systems.space(&dir.host_path).await.ok()?, was_low) {
-            return None;
+        let space = self.backends.file_systems.space(&dir.host_path).await.ok()?;
+        if Shortage::of(space, was_low)? == Shortage::Inodes {
+            return Some(LowSpace::OutOfInodes);
         }
         Some(match self.backends.moves.find_placement(instance).await.map(|found| found.place) {
             Ok(Place::Disk(name)) => LowSpace::OnDisk(name),
@@ -43,6 +46,7 @@ impl LowSpace {
         let disk = match self {
             Self::OnDisk(name) => text!(TheDiskNamed, "Disk {name}"),
             Self::AtPath(path) => text!(TheDiskOfPath, "The disk that holds {path}"),
+            Self::OutOfInodes => return Shortage::describe_inodes(),
         };
         text!(
             DiskNearlyFull,
@@ -55,13 +59,16 @@ impl LowSpace {
 mod tests {
     use hearth_backends::file_systems::Space;
 
-    use crate::storage::disk::is_low;
+    use crate::storage::disk::Shortage;
 
     #[test]
     fn low_space_ends_at_twice_the_floor() {
         // The threshold for this disk is 64 MiB. The second argument of `is_low` says whether space was low before.
-        let free = |free_mib: u64| Space { free_bytes: free_mib << 20, total_bytes: 100 << 30 };
+        let free =
+            |mib: u64| Space { free_bytes: mib << 20, total_bytes: 100 << 30, is_out_of_inodes: false };
+        let is_low = |space, was_low| Shortage::of(space, was_low).is_some();
         assert_eq!([63, 64, 127].map(|mib| is_low(free(mib), false)), [true, false, false]);
         assert_eq!([63, 64, 127, 128].map(|mib| is_low(free(mib), true)), [true, true, true, false]);
+        assert_eq!(Shortage::of(Space { is_out_of_inodes: true, ..free(0) }, false), Some(Shortage::Inodes));
     }
 }

@@ -46,7 +46,7 @@ fn directory(marker: Option<&str>) -> DataDirState {
 }
 
 fn observation(data_dir: DataDirState, first_owner: FirstOwner) -> VolumeObservation {
-    VolumeObservation { data_dir, first_owner, low_space: None, destination: None }
+    VolumeObservation { data_dir, first_owner, low_space: None, destination: None, disk_uuids: None }
 }
 
 fn plan(desired: &Desired<Volume>, data_dir: &DataDirState) -> Plan<VolumeStep> {

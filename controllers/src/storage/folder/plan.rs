@@ -231,7 +231,13 @@ mod tests {
         };
         plan(
             &desired,
-            &FolderObservation { folder, used_by: [].into(), usable_disks: [].into(), left_behind: None },
+            &FolderObservation {
+                folder,
+                used_by: [].into(),
+                usable_disks: [].into(),
+                left_behind: None,
+                disk_uuids: None,
+            },
         )
     }
 

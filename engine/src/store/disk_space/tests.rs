@@ -43,17 +43,27 @@ async fn open(folder: &TempDir, measure_space: MeasureSpace) -> Opened {
 
 #[test]
 fn floor_is_smaller_on_small_disk() {
-    let space = |free_bytes, total_bytes| DiskSpace { free_bytes, total_bytes };
+    let space = |free_bytes, total_bytes| DiskSpace { free_bytes, total_bytes, is_out_of_inodes: false };
     assert_eq!(space(0, 1 << 40).floor_bytes(), 64 * MIB);
     assert_eq!(space(0, 32 * MIB).floor_bytes(), 2 * MIB);
     assert!(space(2 * MIB - 1, 32 * MIB).is_low() && !space(2 * MIB, 32 * MIB).is_low());
+}
+
+#[tokio::test]
+async fn lack_of_inodes_is_not_reported_as_space() {
+    let folder = TempDir::new().unwrap();
+    let opened =
+        open(&folder, |_| Ok(DiskSpace { free_bytes: 0, total_bytes: 1 << 40, is_out_of_inodes: true }))
+            .await;
+    let message = opened.start().low_disk_space().unwrap();
+    assert!(message.contains("run out of inodes") && !message.contains("free of"), "{message}");
 }
 
 /// The free space that [`measure`] reports.
 static FREE: AtomicU64 = AtomicU64::new(0);
 
 fn measure(_: &Path) -> std::io::Result<DiskSpace> {
-    Ok(DiskSpace { free_bytes: FREE.load(Ordering::SeqCst), total_bytes: 1 << 40 })
+    Ok(DiskSpace { free_bytes: FREE.load(Ordering::SeqCst), total_bytes: 1 << 40, is_out_of_inodes: false })
 }
 
 #[tokio::test]

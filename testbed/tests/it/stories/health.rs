@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use super::grants::{folder_at, granted_app};
 use crate::test_server::{TestServer, on_fake, web_app};
 
+mod disks;
 mod os_support;
 mod overdue_jobs;
 mod pending_updates;
@@ -189,6 +190,25 @@ fn fake_absent_channel_is_an_issue_and_catches_up() {
         absent.answer_with(200);
         until(server, "it works again", || open_issue(server, "DeliveryFailed").is_none()).await;
         assert_eq!(absent.titles(), ["The machine needs a restart"]);
+    });
+}
+
+#[test]
+fn fake_failed_test_of_a_channel_is_in_its_status() {
+    on_fake(async |server| {
+        let webhook = Webhook::start();
+        webhook.answer_with(503);
+        server.start_observers().await;
+        let spec = json!({ "webhook": { "url": webhook.url }, "minimumSeverity": "Critical" });
+        server.apply(&object("NotificationChannel", "household", "hook", &spec)).await;
+        let reason = || server.get("NotificationChannel", "hook")["status"]["reason"].clone();
+        until(server, "nothing is known to be wrong", || reason() == "InSync").await;
+        server.try_cli(&["notify", "test", "hook"]).await;
+        assert_eq!(reason(), "DeliveryFailed");
+        pass_minutes(server, 1).await;
+        assert_eq!(reason(), "DeliveryFailed");
+        webhook.answer_with(200);
+        until(server, "it works again", || reason() == "InSync").await;
     });
 }
 

@@ -94,6 +94,23 @@ fn app_is_restored_on_a_full_disk_that_is_named() {
 }
 
 #[test]
+fn short_shortage_of_space_ends_with_the_next_listing() {
+    let mut simulation = home_with_disk(75);
+    let rows = directory(&simulation, "ledger", "rows");
+    // Only this reconcile sees the full disk, which has room again before the next listing.
+    simulation.machine.set_disk_full(&rows, true);
+    let (store, key) = (simulation.store(), hearth_simulation::settle::key("Volume", "ledger-rows"));
+    let request =
+        async move { hearth_controllers::operations::backups::request_reconcile(&store, &key).await };
+    simulation.run_task(request).unwrap().unwrap();
+    simulation.wait(Duration::from_secs(2)).unwrap();
+    assert_eq!(status(&simulation, "Volume", "ledger-rows")["reason"], "DiskFull");
+    simulation.machine.set_disk_full(&rows, false);
+    simulation.wait(Duration::from_secs(90)).unwrap();
+    assert_eq!(status(&simulation, "Volume", "ledger-rows")["summary"], "Ready");
+}
+
+#[test]
 fn app_is_restored_while_the_move_of_its_data_waits() {
     for is_plugged_in in [true, false] {
         let mut simulation = home_with_disk(74);

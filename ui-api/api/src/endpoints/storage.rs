@@ -1,16 +1,20 @@
 //! Drives, Disks and network storage. Drives are read on request, and the keys of a Disk are in no object.
 
+use crate::List;
 use crate::endpoint::endpoints;
 use crate::machines::NodeQuery;
 use crate::sleep::SleepReports;
 use crate::storage::{
-    DiskKey, EraseRequest, FoundServers, NetworkDiskRequest, ServerAccount, ServerShares,
+    DiskKey, DiskUse, EraseRequest, FoundServers, NetworkDiskRequest, ServerAccount, ServerShares,
     ServerSharesRequest, Storage,
 };
 
 endpoints! {
     /// Lists a machine's drives with their partitions and health, and the free space of its Disks.
     ShowStorage: GET "/hearth/v1/storage" { access: Admins, query: NodeQuery, returns: Storage }
+
+    /// Lists the apps, folders and shares that depend on each Disk, including Disks that were removed.
+    ListDiskUses: GET "/hearth/v1/storage/uses" { access: Admins, returns: List<DiskUse> }
 
     /// Reports which drives have spun down, without waking any.
     ShowDriveSleep: GET "/hearth/v1/storage/sleep" { access: Admins, query: NodeQuery, returns: SleepReports }

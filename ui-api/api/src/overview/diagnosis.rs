@@ -60,6 +60,10 @@ pub enum Diagnosis {
     WrongPort,
     /// The app listens only on a loopback address inside its container. The parameters are `port` and `listeningPorts`.
     LoopbackOnly,
+    /// Apps or folders need a Disk that is ejected.
+    DiskEjected,
+    /// Apps or folders need a Disk that was removed, or has not been added yet.
+    DiskRemoved,
     #[serde(untagged)]
     Status(Reason),
 }
@@ -72,6 +76,8 @@ impl Diagnosis {
             | Self::ImageUnknown
             | Self::WrongPort
             | Self::LoopbackOnly
+            | Self::DiskEjected
+            | Self::DiskRemoved
             | Self::UpdateRolledBack
             | Self::UpdateBlocked
             | Self::DeviceDisconnected

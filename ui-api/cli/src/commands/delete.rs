@@ -138,9 +138,16 @@ async fn delete_all(
             Some(effect) => prompt::confirm(&effect, "add --yes to confirm", out).await?,
             None => {}
         }
-        if let Some(data) = describe_displaced_work(object) {
-            let effect = format!("{target}: this permanently deletes {data}");
-            // A script has named the snapshot, so it needs no further flag.
+        let effect = if target.kind.kind == "Disk" {
+            let effect = super::disk::describe_dependents(target, client).await?;
+            effect.map(|effect| {
+                format!("{effect} until you add the disk again or restore them; no files are deleted")
+            })
+        } else {
+            describe_displaced_work(object).map(|data| format!("{target}: this permanently deletes {data}"))
+        };
+        if let Some(effect) = effect {
+            // A script has named the disk or the snapshot, so it needs no further flag.
             if options.is_confirmed() || !prompt::is_interactive(out) {
                 out.note(&effect);
             } else {

@@ -3,10 +3,11 @@
 use clap::{Args, Subcommand};
 use hearth_agent::disk::{DataDisks, MissingDisk};
 use hearth_api::endpoints::diagnose::ShowDiskUsage;
+use hearth_api::endpoints::storage::ListDiskUses;
 use hearth_api::machines::NodeQuery;
 use hearth_api::usage::{Item, ItemKind};
-use hearth_meta::Summary;
 use hearth_meta::quantity::format_size;
+use hearth_meta::{ObjectRef, Summary};
 use hearth_server::config::{Config, ServeOptions};
 
 use super::json_flag::OutputFormat;
@@ -132,9 +133,27 @@ pub(crate) async fn run(args: Disk, client: &Client, out: &Output) -> Outcome {
     }
 }
 
+/// Says what is unavailable without a Disk; `None` if nothing depends on it.
+pub(super) async fn describe_dependents(disk: &Target, client: &Client) -> Result<Option<String>, Failure> {
+    let uses = client.call(ListDiskUses {}).await?.items;
+    let found = uses.iter().find(|it| it.disk == disk.name);
+    Ok(found.map(|it| format!("{disk}: {} will be unavailable", join_names(&it.dependents))))
+}
+
+fn join_names(objects: &[ObjectRef]) -> String {
+    let name = |it: &ObjectRef| match it.namespace.as_deref().filter(|it| *it != hearth_kinds::HOUSEHOLD) {
+        Some(owner) => format!("{}/{} ({owner})", it.kind.to_lowercase(), it.name),
+        None => format!("{}/{}", it.kind.to_lowercase(), it.name),
+    };
+    Vec::from_iter(objects.iter().map(name)).join(", ")
+}
+
 async fn eject(disk: &DiskName, client: &Client, out: &Output) -> Outcome {
     let target = disk.target(client)?;
     let spec = client.get_as::<hearth_kinds::Disk>(&target).await?.spec;
+    if let Some(effect) = describe_dependents(&target, client).await? {
+        out.note(&format!("{effect} until you run `hearth disk mount {}`", target.name));
+    }
     client.patch(&target, &serde_json::json!({ "spec": { "ejected": true } })).await?;
     let (goal, timeout) = (Goal::Summary(Summary::Ready), client.wait_timeout(wait::DEFAULT_TIMEOUT));
     let exit = wait::wait_for_all(client, out, std::slice::from_ref(&target), &goal, timeout).await?;

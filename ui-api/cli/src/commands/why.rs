@@ -165,6 +165,7 @@ fn headline(requested: &Step<'_>, root: &Step<'_>, out: &Output) -> Option<Strin
     let summary = out.summary(summary.as_str());
     Some(match (&root.object, message_of(root)) {
         (None, _) => format!("{name} is {summary} because {cause} does not exist"),
+        (Some(_), _) if root.is_ejected_cause() => format!("{name} is {summary} because {cause} is ejected"),
         (Some(_), _) if root.is_ready() => {
             format!(
                 "{name} is {summary}: it waited for {cause}, which is Ready now, and continues automatically"
@@ -247,6 +248,7 @@ fn fix_of(root: &Step<'_>, requested: Option<&Object>, reason: Option<Reason>) -
     let is_placed =
         Target::from_reference(&root.reference).is_some_and(|it| it.kind.locality.is_on_one_machine());
     match (reason, root.object.map(Object::node).filter(|node| is_placed && *node != MAIN)) {
+        _ if root.is_ejected_cause() => "Mount the disk with `hearth disk mount KIND/NAME`".into(),
         (Some(Reason::ApprovalRequired), Some(node)) => {
             format!("Run `sudo hearth agent approve` on machine {node}")
         }

@@ -57,7 +57,7 @@ async fn data_beside_its_only_backup_gets_no_tick() {
     server.machine.plug_drive("FAKE-7F2K", None);
     // By itself, Hearth looks only once a minute.
     server.run(&["reconcile", "disk/safe"]).await;
-    server.until(&["backup", "status"], "are missing").await;
+    server.until(&["backup", "status"], "the backup disk for").await;
     assert!(read_json(&server, "status").await["lastBackup"].is_null());
 }
 

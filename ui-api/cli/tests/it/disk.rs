@@ -25,6 +25,46 @@ async fn directory_becomes_a_folder_on_the_disk_of_its_app() {
     assert_eq!(server.run(&["get", "folder/album-library", "-o", fields]).await.stdout.trim(), "1 tank");
 }
 
+async fn start_with_data_on_tank() -> FullServer {
+    let server = FullServer::start().await;
+    assert_eq!(server.run(&["disk", "add", "tank", "/dev/sdb"]).await.exit, Exit::Done);
+    assert_eq!(server.apply(ALBUM, &["--wait"]).await.exit, Exit::Done);
+    server.until(&["get", "volume/album-library", "-o", "yaml"], "diskUuids").await;
+    server
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn removed_disk_with_data_cannot_be_erased() {
+    let server = start_with_data_on_tank().await;
+    assert_eq!(server.run(&["disk", "folder", "clips", "tank"]).await.exit, Exit::Done);
+    let removed = server.run(&["delete", "disk/tank"]).await;
+    assert!(removed.stderr.contains("app/album, folder/clips will be unavailable"), "{removed:?}");
+    let listed = server.run(&["disk", "list"]).await;
+    assert!(listed.stdout.contains("holds the data of app/album, folder/clips"), "{listed:?}");
+    assert!(listed.stderr.contains("hearth disk add tank /dev/sdb"), "{listed:?}");
+    for command in ["disk erase new /dev/sdb", "backup add usb --erase /dev/sdb"] {
+        let refused = server.run(&Vec::from_iter(command.split(' '))).await;
+        assert!(refused.exit == Exit::Usage && refused.stderr.contains("app/album"), "{refused:?}");
+    }
+
+    // Another drive that takes the name has none of the data.
+    let other =
+        "{ apiVersion: hearth.dev/v1, kind: Disk, metadata: { name: tank }, spec: { uuid: 0123-4567 } }";
+    assert_eq!(server.apply(other, &["--wait=false"]).await.exit, Exit::Done);
+    for object in ["volume/album-library", "folder/clips"] {
+        server.run(&["reconcile", object]).await;
+    }
+    assert!(server.run(&["disk", "list"]).await.stdout.contains("holds the data of app/album, folder/clips"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn eject_names_what_stops_and_why_names_the_disk() {
+    let server = start_with_data_on_tank().await;
+    let ejected = server.run(&["disk", "eject", "tank"]).await;
+    assert!(ejected.stderr.contains("app/album will be unavailable"), "{ejected:?}");
+    server.until(&["why", "album"], "hearth disk mount disk/tank").await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn backups_beside_the_data_warn_and_scripts_go_on() {
     let server = FullServer::start().await;

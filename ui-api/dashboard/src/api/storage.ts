@@ -40,6 +40,18 @@ export function useStorage(disks: Disk[], machine: string, isNeeded = true) {
   });
 }
 
+/** What depends on each Disk of a machine, also on a removed one. */
+export function useDiskUses(machine: string) {
+  return useQuery({
+    queryKey: ['disk-uses'],
+    queryFn: () => call('GET /hearth/v1/storage/uses'),
+    select: ({ items }) => items.filter(({ node }) => node === machine),
+    refetchInterval: POLL_INTERVAL_MS,
+    staleTime: 0,
+    enabled: !openedBundle(),
+  });
+}
+
 function patchSpec(plural: string, { metadata }: Pick<Resource, 'metadata'>, spec: object): Promise<unknown> {
   const contentType = 'application/merge-patch+json';
   return request(objectPath(plural, metadata), { method: 'PATCH', contentType, body: { spec } });

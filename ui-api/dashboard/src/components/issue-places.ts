@@ -39,7 +39,7 @@ const NAMED_BY = {
   remote: /^(RemoteAccessBlocked|RelayAway|TailscaleNeedsSignIn|DeviceNotPaired)$/,
   disks: /^(Nas|Mirror|Disk(Unusable|Locked|Key|Check)|FileSystemDamaged|EraseFailed|drive|pool|data-disk|scrub)/,
   backups:
-    /^(Backup|Restore|ReplacedFiles|FilesChanged|DataMissing|MirrorDamaged|MirrorFailing|recycle-bin|pruning|restore-test)/,
+    /^(Backup|Restore|ReplacedFiles|FilesChanged|DataMissing|DiskRemoved|MirrorDamaged|MirrorFailing|recycle-bin|pruning|restore-test)/,
   machines: /^(MoveFailed|CopyLeftBehind)$/,
   settings: /^(NetworkUnconfirmed|NetworkReverted)$/,
   git: /^(GitFetchFailed|GitSuspended|CommitRejected|RemovalPending)$/,

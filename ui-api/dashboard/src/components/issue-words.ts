@@ -9,7 +9,7 @@ import { exact, memory } from '../lib/format';
 import { displayName } from '../lib/known-apps';
 import { objectName } from '../lib/object-name';
 import { plainMessage } from '../lib/plain-message';
-import { findParam } from '../texts/server';
+import { findParam, findParams } from '../texts/server';
 import { t } from '../texts/texts';
 import { approvalTitle } from './approval-words';
 
@@ -104,6 +104,12 @@ export function findDisk(issue: Issue): string | undefined {
   return ['Disk', 'Erasure', 'DiskCheck'].includes(kind) && !isBackupErasure(issue) ? name : undefined;
 }
 
+/** A full disk that lacks inodes has the server's words, which say so. */
+const lacksInodes = (issue: Issue) => !!findParams(issue.titleCoded, 'TitleInodes');
+
+/** Users who may not read disks only learn that their app or folder waits for one. */
+const hasHiddenDisk = (issue: Issue) => issue.reason === 'DiskMissing' && !findDisk(issue);
+
 export function issueTitle(issue: Issue): string {
   const { machine } = issue.params;
   if (!machine) return titleOf(issue);
@@ -111,7 +117,7 @@ export function issueTitle(issue: Issue): string {
   const isSwarmApproval = issue.reason === 'ApprovalOnMachine' && issue.cause?.object.kind === 'SwarmMember';
   if (isSwarmApproval) return t.machines.replicas.approve(machine);
   // The server's title names the machine itself.
-  const isServersTitle = issue.reason === 'CheckFailed' && !findBackupCheck(issue);
+  const isServersTitle = lacksInodes(issue) || (issue.reason === 'CheckFailed' && !findBackupCheck(issue)?.title);
   return isServersTitle ? issue.title : t.machines.on(titleOf(issue), machine);
 }
 
@@ -119,7 +125,7 @@ function titleOf(issue: Issue): string {
   const { reason, affected, params, message, cause } = issue;
   if (isBackupApproval(issue)) return t.backups.approval[cause?.object.kind === 'Restore' ? 'Restore' : 'BackupTarget'];
   if (isNetworkApproval(issue)) return t.settings.network.approve;
-  if (reason === 'CheckFailed') return findBackupCheck(issue)?.title ?? issue.title;
+  if (reason === 'CheckFailed' || lacksInodes(issue)) return findBackupCheck(issue)?.title ?? issue.title;
   const first = cause?.object.kind === 'BackupTarget' ? { object: cause.object, chain: [cause] } : affected[0];
   const subject = first ? subjectName(first) : displayName(params.namespace ?? '');
   const name = reason === 'FilesChanged' && params.item ? itemName(params.item) : (findDisk(issue) ?? subject);
@@ -130,7 +136,7 @@ function titleOf(issue: Issue): string {
   if (granted) return granted;
   const words = t.reasons[reason];
   if (!words) return [name, message || reason].filter(Boolean).join(': ');
-  return words.title?.(name) ?? t.issues.titled(name, words.state);
+  return (!hasHiddenDisk(issue) && words.title?.(name)) || t.issues.titled(name, words.state);
 }
 
 export function issueAdvice(issue: Issue): string {
@@ -139,7 +145,8 @@ export function issueAdvice(issue: Issue): string {
   if (isNetworkApproval(issue)) return t.settings.network.approveAdvice;
   if (issue.reason === 'CheckFailed' && issue.message)
     return findBackupCheck(issue)?.advice ?? t.issues.checks[issue.params.check ?? ''] ?? issue.advice;
-  return t.reasons[issue.reason]?.advice ?? issue.advice;
+  if (lacksInodes(issue)) return issue.message;
+  return (!hasHiddenDisk(issue) && t.reasons[issue.reason]?.advice) || issue.advice;
 }
 
 /** The one fact that explains it best, if there is one. */

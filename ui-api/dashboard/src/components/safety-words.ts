@@ -18,6 +18,7 @@ export const RATING_MARKS: Record<Rating, MarkName> = {
   SameHardware: 'flaw',
   TestFailed: 'fault',
   Unusable: 'fault',
+  Disconnected: 'fault',
   Missing: 'fault',
   Damaged: 'fault',
   NoBackup: 'flaw',

@@ -33,6 +33,7 @@ mod backups;
 pub mod causes;
 mod devices;
 mod diagnosis;
+mod disks;
 mod fixes;
 mod git;
 mod lan;
@@ -42,7 +43,7 @@ pub(crate) mod machines;
 mod ports;
 mod reach;
 pub(crate) mod records;
-mod title;
+pub(crate) mod title;
 pub(crate) mod unapplied;
 mod unlisted_files;
 mod updates;
@@ -93,13 +94,13 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
         }
         // The statuses on a silent machine explain nothing.
         chain.retain(|object| !is_silent(object));
-        if chain.is_empty() {
+        if chain.last().is_none_or(|cause| disks::is_reported_by_check(cause)) {
             continue;
         }
-        // A disk that is being checked is not missing.
-        let is_checked =
-            chain.last().is_some_and(|it| it.is::<hearth_kinds::DiskCheck>() && !needs_action(it));
-        if let Some(end) = chain.iter().rposition(|object| !is_checked && needs_action(object)) {
+        let is_passing = chain.last().is_some_and(|cause| disks::is_on_its_way(cause));
+        if let Some(issue) = disks::find_issue(tree.root(), &chain, objects, caller) {
+            merge(&mut issues, issue);
+        } else if let Some(end) = chain.iter().rposition(|object| !is_passing && needs_action(object)) {
             let mut issue = machines::locate(issue_of_chain(&chain[..=end], objects, caller), chain[end]);
             if let Some(pause) = find_pause(chain[0], chain[end], server) {
                 issue.id = ObjectRef::cluster("Namespace", &pause.namespace).to_string();
@@ -118,6 +119,7 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
     issues.extend(lan::find_issue(objects, caller));
     issues.extend(git::find_suspended(objects));
     backups::add_findings(&mut issues, objects, caller);
+    disks::absorb_failed_backups(&mut issues, objects);
     let mut issues = merge_consequences(issues);
     issues.iter_mut().for_each(|issue| issue.title = title::of(issue));
     git::name_sources(&mut issues, objects);
@@ -150,6 +152,7 @@ fn is_urgent(issue: &Issue) -> bool {
     use Reason as R;
     match issue.reason {
         Diagnosis::Status(R::DiskMissing | R::FolderMissing | R::DataMissing) => true,
+        Diagnosis::DiskRemoved => true,
         Diagnosis::Status(R::MirrorDegraded | R::MirrorFailing | R::MirrorDamaged | R::FileSystemDamaged) => {
             true
         }

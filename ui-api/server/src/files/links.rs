@@ -153,7 +153,9 @@ fn find_state(store: &Store, link: &Object, refusal: Option<Refusal>) -> LinkSta
         _ if refusal.is_some() || is_folder_away => LinkState::Unavailable,
         (_, Some(ItemProblem::Missing)) => LinkState::Missing,
         (_, Some(ItemProblem::Replaced)) => LinkState::Replaced,
-        _ if limit.zip(status).is_some_and(|(limit, status)| status.received_bytes >= limit) => LinkState::Full,
+        _ if limit.zip(status).is_some_and(|(limit, status)| status.received_bytes >= limit) => {
+            LinkState::Full
+        }
         _ => LinkState::Active,
     }
 }

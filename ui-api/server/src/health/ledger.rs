@@ -99,7 +99,7 @@ fn continue_from(
 /// Those that it has, and its last one if that has ended.
 fn past_occurrences(known: &HealthIssueStatus, now: Timestamp) -> Vec<PastOccurrence> {
     let mut all = known.earlier.clone();
-    let since = known.returned_at.clone().or_else(|| known.since.clone());
+    let since = known.began_at().cloned();
     if let (Some(since), Some(resolved_at)) = (since, known.resolved_at.clone()) {
         all.retain(|past| now.duration_since(past.resolved_at.0) < KEEP_RESOLVED);
         all.push(PastOccurrence {

@@ -30,7 +30,7 @@ pub(super) fn of_issue(name: &str, issue: &HealthIssueStatus, reader: &Reader<'_
         issue.earlier.iter().map(|PastOccurrence { title, affects, namespace_uids, since, resolved_at }| {
             (title, affects, namespace_uids, since, Some(resolved_at))
         });
-    let since = issue.returned_at.as_ref().or(issue.since.as_ref());
+    let since = issue.began_at();
     let latest = since.map(|since| {
         (&issue.title, &issue.affects, &issue.namespace_uids, since, issue.resolved_at.as_ref())
     });

@@ -15,6 +15,7 @@ use crate::diagnose::doctor::outside_data::{FILES_SET_ASIDE, OUTSIDE_VOLUMES};
 use crate::diagnose::doctor::proxies::UNDECLARED_PROXY;
 use crate::diagnose::overview::machines::{machine_of, title_on};
 use crate::diagnose::overview::records::{name_of_cause, name_of_check};
+use crate::diagnose::overview::title::{is_about_inodes, title_of_inodes};
 use crate::used_disks::name_disk;
 
 /// The least time between the two bad samples of an issue that waiting does not solve.
@@ -177,7 +178,7 @@ fn severity_of(issue: &Issue) -> Severity {
         | (Diagnosis::Status(R::DataMissing | R::FolderMissing | R::ObserveOnly), _)
         | (Diagnosis::Status(R::DiskMissing | R::DiskLocked | R::DiskUnusable), _)
         | (Diagnosis::Status(R::DnsRecordWrong | R::CertificateFailed | R::DomainUnreachable), _)
-        | (Diagnosis::MachineUnreachable | Diagnosis::Status(R::ImageGone), _)
+        | (Diagnosis::MachineUnreachable | Diagnosis::DiskRemoved | Diagnosis::Status(R::ImageGone), _)
         | (_, overview::Severity::Failed) => Severity::Error,
         _ => Severity::Warning,
     }
@@ -239,8 +240,10 @@ fn finding_of_check(check: &Check) -> Option<Finding> {
         .or_else(|| super::updates::assess(check).map(|(severity, title)| (severity, title, &[][..])))
         .or_else(|| assess_os_support(check))
         .or_else(|| assess_proxy(check))
+        .or_else(|| assess_phone(check))
         .or_else(|| assess_outside_data(check))
         .or_else(|| assess_job(check))?;
+    let title = if is_about_inodes(&check.message) { title_of_inodes() } else { title };
     let status = HealthIssueStatus {
         check: check.name.clone(),
         severity,
@@ -328,9 +331,9 @@ fn assess_storage(check: &Check) -> Option<Assessment> {
         ("backup-undecided", Warning) => {
             (Severity::Warning, text!(TitleNasBackupUndecided, "A NAS folder is not backed up"), &[])
         }
-        (crate::phone_backups::CHECK, Warning) => (
-            Severity::Warning,
-            text!(TitlePhoneBackupOverdue, "{user}'s phone backup is overdue", user = check.subject),
+        ("backup-disconnected", Warning) => (
+            Error,
+            text!(TitleBackupDiskDisconnected, "Backup disk {name} is not connected", name = check.subject),
             &[],
         ),
         ("backup-hardware", Warning) => (
@@ -352,6 +355,20 @@ fn assess_storage(check: &Check) -> Option<Assessment> {
         }
         _ => return None,
     })
+}
+
+fn assess_phone(check: &Check) -> Option<Assessment> {
+    let user = &check.subject;
+    let title = match check.message.code() {
+        _ if check.name != crate::phone_backups::CHECK || check.status != CheckStatus::Warning => {
+            return None;
+        }
+        Some("PhoneHasNoAccess" | "PhoneFolderMissing") => {
+            text!(TitlePhoneBackupBlocked, "{user}'s phone backup is not working")
+        }
+        _ => text!(TitlePhoneBackupOverdue, "{user}'s phone backup is overdue"),
+    };
+    Some((Severity::Warning, title, &[]))
 }
 
 fn assess_proxy(check: &Check) -> Option<Assessment> {

@@ -40,7 +40,7 @@ impl<S> WithOverdueUpdates<'_, S> {
         let stored = self.store.get(&Key::of::<HealthIssue>("", name));
         let issue = stored.as_ref().and_then(|object| object.status_of::<HealthIssue>());
         issue.filter(|issue| issue.is_open()).is_some_and(|issue| {
-            let since = issue.returned_at.as_ref().or(issue.since.as_ref());
+            let since = issue.began_at();
             issue.severity > Severity::Info
                 || since.is_some_and(|since| self.store.age_of(since.0) >= PATIENCE)
         })

@@ -30,6 +30,7 @@ use crate::endpoint::{JsonBody, Routes};
 mod erase;
 mod network;
 mod subfolders;
+mod uses;
 
 /// A dying drive must not hide the others.
 const DETAIL_TIMEOUT: Duration = Duration::from_secs(5);
@@ -37,6 +38,7 @@ const DETAIL_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) fn routes() -> Router<ServerAuthorizer> {
     Router::new()
         .endpoint::<api::ShowStorage, _>(show)
+        .endpoint::<api::ListDiskUses, _>(uses::list)
         .endpoint::<api::ShowDriveSleep, _>(show_sleep)
         .endpoint::<api::EraseDrives, _>(erase::create)
         .endpoint::<api::UnlockDisk, _>(unlock)
@@ -115,15 +117,29 @@ fn describe(drive: AttachedDrive, reading: Option<&sensors::Drive>, store: &Stor
         let can_be_added = is_free
             && found.can_be_mounted
             && !(drive.is_system && found.file_system.as_deref() == Some("vfat"));
+        let former_disk =
+            found.uuid.as_deref().filter(|_| is_free).and_then(|it| uses::find_former_disk(store, it));
         let hearth_backends::disks::Partition {
             device, uuid, file_system, label, bytes, mount_point, ..
         } = found;
-        Partition { device, uuid, file_system, label, bytes, mount_point, disk, can_be_added }
+        Partition { device, uuid, file_system, label, bytes, mount_point, disk, former_disk, can_be_added }
+    });
+    let partitions = Vec::from_iter(partitions);
+    let unused = partitions.iter().filter(|it| it.disk.is_none() && it.mount_point.is_none());
+    let holds = uses::list_data_on(store, &Vec::from_iter(unused.filter_map(|it| it.uuid.as_deref())));
+    let names =
+        Vec::from_iter(holds.iter().map(|it| format!("{}/{}", it.kind.to_lowercase(), it.name))).join(", ");
+    let has_data = (!holds.is_empty() && !drive.is_system).then(|| {
+        format!(
+            "{} holds the data of {names}; to erase it, first restore them to another disk or delete them",
+            drive.device
+        )
     });
     Drive {
-        obstacle: drive.find_obstacle(&needed_file_systems(store, None)),
+        obstacle: has_data.or_else(|| drive.find_obstacle(&needed_file_systems(store, None))),
+        holds,
         former_mirror: mirror.map(|disk| disk.name().to_owned()),
-        partitions: partitions.collect(),
+        partitions,
         condition: reading.and_then(|reading| match reading.health {
             DriveHealth::Good => Some(DriveCondition::Good),
             DriveHealth::Worn(_) => Some(DriveCondition::Worn),

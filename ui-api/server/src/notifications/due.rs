@@ -65,7 +65,7 @@ pub(super) fn notices(
             issues.iter().find(|issue| issue.name_any() == name).and_then(|issue| issue.status.as_ref());
         if status.is_none_or(|status| has_settled(status, now)) {
             let (since, resolved_at) =
-                status.map(|it| (it.since.clone(), it.resolved_at.clone())).unwrap_or_default();
+                status.map(|it| (it.began_at().cloned(), it.resolved_at.clone())).unwrap_or_default();
             let issue = HealthIssueStatus {
                 severity,
                 title: Text::from_stored(title, None),

@@ -29,7 +29,7 @@ const EXTERNAL_SETUP_KINDS: [&str; 3] = ["Domain", "Exposure", "RemoteAccess"];
 /// `created_at` is the creation time of the issue's subject.
 pub(super) fn is_held(issue: &HealthIssueStatus, created_at: Option<Timestamp>, now: Timestamp) -> bool {
     let start = if SETUP_STEPS.contains(&issue.check.as_str()) {
-        issue.returned_at.as_ref().or(issue.since.as_ref()).map(|time| time.0)
+        issue.began_at().map(|time| time.0)
     } else {
         let kind = issue.subject.as_ref().map(|subject| subject.kind.as_str());
         created_at.filter(|_| kind.is_some_and(|kind| EXTERNAL_SETUP_KINDS.contains(&kind)))

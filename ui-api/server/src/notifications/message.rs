@@ -124,7 +124,8 @@ impl Message {
 
 impl NamedIssue {
     fn of(Notice { name, issue, is_over }: &Notice) -> Self {
-        let HealthIssueStatus { severity, title, since, resolved_at, affects, .. } = issue.clone();
+        let since = issue.began_at().cloned();
+        let HealthIssueStatus { severity, title, resolved_at, affects, .. } = issue.clone();
         let event = if *is_over { Event::Resolved } else { Event::Raised };
         Self { name: name.clone(), event, severity, title: title.into(), since, resolved_at, affects }
     }

@@ -42,7 +42,9 @@ impl Search {
             // Only a search after the deadline can show that the deadline was missed.
             _ if is_overdue(now) && !is_overdue(self.at) => Duration::ZERO,
             Occasion::Request => REQUEST_INTERVAL.max(self.duration * REST_FACTOR),
-            Occasion::Background if is_overdue(now) || self.result == Err(Obstacle::FolderMissing) => OVERDUE_INTERVAL,
+            Occasion::Background if is_overdue(now) || self.result == Err(Obstacle::FolderMissing) => {
+                OVERDUE_INTERVAL
+            }
             Occasion::Background => BACKGROUND_INTERVAL,
         };
         now.duration_since(self.at).unsigned_abs() >= interval
@@ -81,7 +83,9 @@ pub(super) fn state(
     let is_recent = quiet < OVERDUE_AFTER;
     match obstacle {
         Some(Obstacle::NoAccess | Obstacle::ShareUnavailable | Obstacle::FolderMissing) => State::Blocked,
-        None | Some(Obstacle::DiskAsleep | Obstacle::FolderTooLarge) if is_recent && last_upload.is_some() => {
+        None | Some(Obstacle::DiskAsleep | Obstacle::FolderTooLarge)
+            if is_recent && last_upload.is_some() =>
+        {
             State::Active
         }
         None if is_recent => State::Waiting,

@@ -34,7 +34,9 @@ pub(super) enum Presence {
     There,
     /// It is on a drive that is made to be taken away.
     Unplugged,
-    /// A drive that is built in has disappeared, or the drive no longer has its file system.
+    /// Its drive is not connected, but should be.
+    Disconnected,
+    /// The drive no longer has its file system.
     Missing,
 }
 
@@ -145,10 +147,9 @@ pub(super) fn find_target(
             return (recorded.to_vec(), Presence::There);
         }
         Some(_) => Presence::There,
-        None if !is_erased && recorded.iter().all(|it| it.class == HardwareClass::External) => {
-            Presence::Unplugged
-        }
-        None => Presence::Missing,
+        None if is_erased => Presence::Missing,
+        None if recorded.iter().all(|it| it.class == HardwareClass::External) => Presence::Unplugged,
+        None => Presence::Disconnected,
     };
     (found.unwrap_or_else(|| or_unknown(recorded.to_vec())), presence)
 }

@@ -170,13 +170,13 @@ fn only_a_disk_with_nothing_but_backups_may_be_away() {
     let unplug = |it: &mut Situation| it.attached.clear();
     assert_eq!(rating(home(|_| {}), unplug), Safe);
     let built_in = home(|it| it["status"]["hardware"] = json!([drive(HardwareClass::Internal, "second")]));
-    assert_eq!(rating(built_in, unplug), Missing);
+    assert_eq!(rating(built_in, unplug), Rating::Disconnected);
     let lose_photos =
         |it: &mut Situation| it.items[0].site = Site { is_missing: true, ..Site::on("main", Vec::new()) };
     assert_eq!(rating(home(|_| {}), lose_photos), Safe);
     assert_eq!(
         rating(home(|_| {}), |it| [unplug, lose_photos].iter().for_each(|change| change(it))),
-        Missing
+        Rating::Disconnected
     );
     // The same drive has another file system.
     assert_eq!(rating(home(|_| {}), |it| it.attached = vec![attach("2", usb())]), Missing);

@@ -389,10 +389,75 @@ fn missing_directory_is_offered_for_creation() {
     assert_eq!(json!(issue.fixes[0])["request"]["path"], path);
 }
 
+fn on_tank(kind: &str, name: &str) -> Value {
+    let mut waiting =
+        object(kind, name, "Waiting", if kind == "App" { "DiskMissing" } else { "FolderMissing" });
+    waiting["status"]["blockedBy"] = json!([{ "kind": "Disk", "name": "tank" }]);
+    waiting
+}
+
+fn cluster_object(kind: &str, name: &str, summary: &str, reason: &str) -> Value {
+    let mut found = object(kind, name, summary, reason);
+    found["metadata"] = json!({ "name": name, "uid": name });
+    found
+}
+
+/// The Disk `tank` while it is unplugged, ejected and removed, with the expected reason.
+fn disk_states() -> [(Vec<Value>, &'static str); 3] {
+    let mut ejected = cluster_object("Disk", "tank", "Ready", "Ejected");
+    ejected["spec"] = json!({ "ejected": true });
+    let unplugged = cluster_object("Disk", "tank", "Waiting", "DiskMissing");
+    [(vec![unplugged], "DiskMissing"), (vec![ejected], "DiskEjected"), (Vec::new(), "DiskRemoved")]
+}
+
+#[test]
+fn unavailable_disk_is_one_issue_with_its_consequences() {
+    for (disk, reason) in disk_states() {
+        let users = vec![on_tank("App", "notes"), on_tank("App", "wiki"), on_tank("Folder", "photos")];
+        let objects = [users, disk].concat();
+        assert_eq!(issues(&objects), [format!("{reason}: notes wiki photos")]);
+        let issue = overview(&objects).issues.remove(0);
+        assert!(issue.title.starts_with("Disk tank "), "{}", issue.title);
+        assert_eq!(issue.advice.contains("cable"), reason == "DiskMissing", "{}", issue.advice);
+    }
+    let [_, (ejected, _), _] = disk_states();
+    assert!(issues(&ejected).is_empty(), "nothing needs the disk");
+    let mounting = cluster_object("Disk", "tank", "Progressing", "Applying");
+    assert!(issues(&[on_tank("App", "notes"), mounting]).is_empty());
+}
+
+#[test]
+fn backup_that_lacks_only_the_disk_is_its_consequence() {
+    let mut target = cluster_object("BackupTarget", "usb", "Degraded", "BackupFailed");
+    target["spec"] = json!({ "folder": "/mnt/usb" });
+    target["status"]["message"] = "The last backup is incomplete".into();
+    target["status"]["messageCoded"] = json!({ "code": "LastBackupIncomplete" });
+    target["status"]["lastAttempt"] = json!({ "backup": "night", "time": "2030-01-01T00:00:00Z" });
+    let [_, (ejected, _), _] = disk_states();
+    for (failed, expected) in [
+        ("app/notes", &["DiskEjected: notes usb"][..]),
+        ("app/wiki", &["DiskEjected: notes", "BackupFailed: usb"]),
+    ] {
+        let mut backup = cluster_object("Backup", "night", "Failed", "BackupFailed");
+        backup["spec"] = json!({ "target": "usb" });
+        backup["status"]["items"] = json!([{ "item": failed, "phase": "Failed" }]);
+        assert_eq!(issues(&[on_tank("App", "notes"), ejected[0].clone(), target.clone(), backup]), expected);
+    }
+}
+
+#[test]
+fn disk_without_inodes_is_not_called_full() {
+    let mut volume = object("Volume", "notes-data", "NeedsYou", "DiskFull");
+    volume["status"]["message"] = "The disk has run out of inodes".into();
+    volume["status"]["messageCoded"] = json!({ "code": "DiskOutOfInodes" });
+    assert!(overview(&[app("notes", &[&volume]), volume]).issues[0].title.contains("inodes"));
+}
+
 /// One overview for each reason that is not normal.
 fn examples() -> Vec<Overview> {
     let reasons = Reason::ALL.iter().filter(|reason| reason.class() != ReasonClass::Normal);
     let mut causes: Vec<Value> = reasons
+        .filter(|reason| **reason != Reason::DiskMissing)
         .map(|reason| match reason.class() {
             ReasonClass::Waiting => container("Waiting", reason.as_str()),
             ReasonClass::NeedsInput => container("NeedsYou", reason.as_str()),
@@ -446,6 +511,7 @@ fn examples() -> Vec<Overview> {
         .chain([overview(&[undecided]), overview(&[suspended_source()])])
         .chain([overview(&with_unplugged_device())])
         .chain(examples_on_joined_machine())
+        .chain(disk_states().map(|(disk, _)| overview(&[vec![on_tank("App", "jellyfin")], disk].concat())))
         .collect()
 }
 

@@ -54,6 +54,7 @@ pub(crate) fn space_of(found: &StatVfs) -> Space {
     let has_inodes = found.f_files == 0 || found.f_favail > 0;
     let free_blocks = if has_inodes { found.f_bavail } else { 0 };
     Space {
+        is_out_of_inodes: !has_inodes,
         free_bytes: free_blocks.saturating_mul(found.f_frsize),
         total_bytes: found.f_blocks.saturating_mul(found.f_frsize),
     }

@@ -58,6 +58,14 @@ pub(super) async fn run(machine: &OnMachine, client: &Client, out: &Output) -> O
     super::spin_down::print(&sleep.unwrap_or_default(), out);
     storage.drives.iter().flat_map(describe).for_each(|line| out.line(&line));
     print_safety(&safety, client, out);
+    for Partition { device, former_disk, .. } in storage.drives.iter().flat_map(|drive| &drive.partitions) {
+        if let Some(name) = former_disk {
+            out.note(&format!(
+                "to use its data again, run `hearth disk add {name} {device}{}`",
+                machine.flag()
+            ));
+        }
+    }
     if storage.drives.iter().any(|drive| drive.obstacle.is_none()) {
         let flag = machine.flag();
         out.note(&format!(
@@ -80,12 +88,16 @@ pub(super) fn describe(drive: &Drive) -> Vec<String> {
     ];
     let mut lines = vec![format!("{}: {}", drive.device, join(facts))];
     lines.extend(drive.partitions.iter().map(describe_partition));
+    if !drive.holds.is_empty() {
+        lines.push(format!("  holds the data of {}", super::join_names(&drive.holds)));
+    }
     lines.extend(drive.partitions.is_empty().then(|| "  no known file system".into()));
     lines
 }
 
 fn describe_partition(partition: &Partition) -> String {
     let user = partition.disk.as_ref().map(|disk| format!("disk {disk}"));
+    let user = user.or_else(|| partition.former_disk.as_ref().map(|disk| format!("removed disk {disk}")));
     let facts = [
         Some(partition.file_system.clone().unwrap_or_else(|| "no known file system".into())),
         partition.label.as_ref().map(|label| format!("\"{label}\"")),

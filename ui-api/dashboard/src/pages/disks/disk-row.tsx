@@ -1,8 +1,16 @@
 /** One Disk: its state, its space, and what can be done with it. */
 import { useTargets } from '../../api/backup-targets';
+import { machineOf } from '../../api/machines';
 import { addressOf, removeWithAccount } from '../../api/nas';
 import type { Disk, Erasure } from '../../api/resources';
-import { changeDisk, type Drive, type MountedDisk, unlockDisk, usePendingErasure } from '../../api/storage';
+import {
+  changeDisk,
+  type Drive,
+  type MountedDisk,
+  unlockDisk,
+  useDiskUses,
+  usePendingErasure,
+} from '../../api/storage';
 import { list } from '../../components/issue-words';
 import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
@@ -16,12 +24,13 @@ import { PasswordField } from '../../ui/password-field';
 import { ProgressBar } from '../../ui/progress';
 import { Sentence } from '../../ui/sentence';
 import { Sheet } from '../../ui/sheet';
-import { Failure } from '../../ui/states';
+import { Failure, Loading } from '../../ui/states';
 import { Time } from '../../ui/time';
 import { ApprovalButton } from '../backups/run-row';
 import { nameOfTarget } from '../backups/status';
 import { CredentialForm } from '../sign-in/credential-form';
 import { CombineSheet, freeParts } from './combine-sheet';
+import { listNames } from './drive-facts';
 import { EraseSheet } from './erase-sheet';
 import { FileSystemCheck } from './file-system-check';
 import { FolderSheet } from './folder-sheet';
@@ -102,11 +111,10 @@ function summarize(disk: Disk, mounted?: MountedDisk): string {
 function Actions({ disk, disks, drives, mounted, erasure }: DiskRowProps & { erasure?: Erasure }) {
   const { name } = disk.metadata;
   const reason = disk.status?.reason;
-  const eject = useAction((ejected: boolean) => changeDisk(disk, { ejected }));
-  const { unavailable } = eject;
+  const mount = useAction(() => changeDisk(disk, { ejected: false }));
   return (
     <>
-      {eject.error && <Failure title={t.storage.failed} error={eject.error} />}
+      {mount.error && <Failure title={t.storage.failed} error={mount.error} />}
       <div className="acts">
         <ApprovalButton object={erasure ?? disk} />
         {reason === 'DiskKeyUnconfirmed' && (
@@ -136,16 +144,16 @@ function Actions({ disk, disks, drives, mounted, erasure }: DiskRowProps & { era
           </SheetButton>
         )}
         {disk.spec.ejected && (
-          <Button unavailable={unavailable} onClick={() => eject.run(false)}>
+          <Button unavailable={mount.unavailable} onClick={() => mount.run()}>
             {texts.mount}
           </Button>
         )}
         {!disk.spec.ejected && mounted && (
-          <Button look="plain" title={texts.ejectHint} unavailable={unavailable} onClick={() => eject.run(true)}>
+          <SheetButton look="plain" sheet={(onClose) => <ReleaseSheet {...{ disk, onClose }} isEject />}>
             {texts.eject}
-          </Button>
+          </SheetButton>
         )}
-        <SheetButton look="plain" sheet={(onClose) => <RemoveSheet {...{ disk, onClose }} />}>
+        <SheetButton look="plain" sheet={(onClose) => <ReleaseSheet {...{ disk, onClose }} />}>
           {texts.remove}
         </SheetButton>
       </div>
@@ -166,12 +174,30 @@ function UnlockSheet({ name, onClose }: { name: string; onClose: () => void }) {
   );
 }
 
-function RemoveSheet({ disk, onClose }: { disk: Disk; onClose: () => void }) {
+/** Confirms ejecting or removing a disk, once the server has said what depends on it. */
+function ReleaseSheet({ disk, isEject, onClose }: { disk: Disk; isEject?: boolean; onClose: () => void }) {
+  const { name } = disk.metadata;
+  const { data, error, isFetchedAfterMount } = useDiskUses(machineOf(disk));
+  const dependents = data?.find((use) => use.disk === name)?.dependents;
+  const send = () => (isEject ? changeDisk(disk, { ejected: true }) : removeWithAccount(disk)).then(onClose);
   return (
-    <Sheet isOpen onClose={onClose} title={texts.removeTitle(disk.metadata.name)}>
-      <CredentialForm button={texts.remove} send={() => removeWithAccount(disk).then(onClose)}>
-        {() => <p>{addressOf(disk) ? t.nas.removeLead : texts.removeLead}</p>}
-      </CredentialForm>
+    <Sheet isOpen onClose={onClose} title={(isEject ? texts.ejectTitle : texts.removeTitle)(name)}>
+      {error ? (
+        <Failure title={t.storage.failed} error={error} />
+      ) : isFetchedAfterMount ? (
+        <CredentialForm button={isEject ? texts.eject : texts.remove} send={send}>
+          {() => (
+            <>
+              <p>
+                <b>{dependents ? texts.stops(listNames(dependents)) : texts.unused}</b>
+              </p>
+              {!isEject && <p>{addressOf(disk) ? t.nas.removeLead : texts.removeLead}</p>}
+            </>
+          )}
+        </CredentialForm>
+      ) : (
+        <Loading />
+      )}
     </Sheet>
   );
 }

@@ -1,15 +1,17 @@
 import { use } from 'react';
 import { MAIN, ShownMachine, useFurtherMachines } from '../../api/machines';
 import { findDiskSafety, useSafety } from '../../api/safety';
-import { useDisks, useStorage } from '../../api/storage';
+import { useDisks, useDiskUses, useStorage } from '../../api/storage';
 import { MachineTabs } from '../../components/machine-tabs';
 import { SheetButton } from '../../components/sheet-button';
 import { useTitle } from '../../components/use-title';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
+import { Mark } from '../../ui/mark';
 import { Failure, Forbidden, Loading } from '../../ui/states';
 import { CombineSheet, freeParts } from './combine-sheet';
 import { DiskRow } from './disk-row';
+import { listNames } from './drive-facts';
 import { DriveRow } from './drive-row';
 import { FolderSheet } from './folder-sheet';
 import { NasSheet } from './nas-sheet';
@@ -30,6 +32,7 @@ function Disks() {
   const machine = use(ShownMachine);
   const { items: disks, isComplete, denial } = useDisks(machine);
   const { data, error, refetch, isLoading } = useStorage(disks, machine);
+  const removed = useDiskUses(machine).data?.filter(({ isRemoved }) => isRemoved) ?? [];
   const { safety } = useSafety();
   const isMain = machine === MAIN;
   const isOnly = useFurtherMachines().length === 0 && isMain;
@@ -46,6 +49,11 @@ function Disks() {
     <div className="storage">
       <h1>{isOnly ? sentence : t.machines.storageOf(machine)}</h1>
       <p className="soft lead">{texts.lead}</p>
+      {removed.map(({ disk, dependents }) => (
+        <p key={disk}>
+          <Mark name="need">{texts.removed(disk, listNames(dependents))}</Mark>
+        </p>
+      ))}
       <ul className="storage-list">
         {disks.map((disk) => (
           <DiskRow
@@ -85,7 +93,7 @@ function Disks() {
           ))}
         </ul>
       </section>
-      {(disks.length > 0 || !isMain) && <Places {...{ disks, safety }} />}
+      {(disks.length + removed.length > 0 || !isMain) && <Places {...{ disks, safety }} />}
     </div>
   );
 }

@@ -3,7 +3,9 @@
 import { useState } from 'react';
 import { useTargets } from '../../api/backup-targets';
 import { RequestError } from '../../api/errors';
+import type { Subject } from '../../api/overview';
 import { type Drive, driveName, type Partition } from '../../api/storage';
+import { subjectName } from '../../components/issue-words';
 import { accountName, keepsLetters } from '../../lib/account-name';
 import { bytes } from '../../lib/format';
 import { t } from '../../texts/texts';
@@ -12,6 +14,10 @@ import { VERBATIM } from '../sign-in/credential-form';
 
 const texts = t.storage.drives;
 const join = (facts: unknown[]) => facts.filter(Boolean).join(' · ');
+
+/** Names every app, folder and share. A folder and its share have one name. */
+export const listNames = (objects: Subject['object'][]) =>
+  [...new Set(objects.map((object) => subjectName({ object, chain: [] })))].join(', ');
 
 export function describePartition({ fileSystem, label, bytes: size, disk, mountPoint }: Partition): string {
   const kind = fileSystem === 'crypto_LUKS' ? texts.encrypted : fileSystem ? texts.files(fileSystem) : texts.unknown;
@@ -33,6 +39,11 @@ export function DriveFacts({ drive }: { drive: Drive }) {
           <b>{texts.backups}</b>
         </p>
       )}
+      {drive.holds?.length ? (
+        <p>
+          <b>{texts.holds(listNames(drive.holds))}</b>
+        </p>
+      ) : null}
       <p className="soft">
         {join([
           serial && texts.serial(serial),
@@ -55,8 +66,8 @@ export function diskNameOf(typed: string): string {
   throw new RequestError(422, t.drives.badName, 'Invalid', [{ field: 'metadata.name', message: t.drives.badName }]);
 }
 
-export function NameField({ problem }: { problem?: string }) {
-  const [typed, setTyped] = useState('');
+export function NameField({ problem, initial }: { problem?: string; initial?: string | null }) {
+  const [typed, setTyped] = useState(initial ?? '');
   const name = keepsLetters(typed) && accountName(typed);
   return (
     <Field

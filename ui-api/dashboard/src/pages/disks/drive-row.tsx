@@ -61,7 +61,7 @@ function AddSheet({ partition, onClose }: { partition: Partition; onClose: () =>
           {(problem) => (
             <>
               <p className="shown-drive">{describePartition(partition)}</p>
-              <NameField problem={problem('metadata.name')} />
+              <NameField problem={problem('metadata.name')} initial={partition.formerDisk} />
             </>
           )}
         </CredentialForm>

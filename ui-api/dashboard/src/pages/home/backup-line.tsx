@@ -18,6 +18,7 @@ const CHECKS: Partial<Record<Rating, string>> = {
   SameHardware: 'backup-drive',
   UnknownHardware: 'backup-hardware',
   Undecided: 'backup-undecided',
+  Disconnected: 'backup-disconnected',
   Missing: 'backup-missing',
   Overdue: 'backup-overdue',
 };

@@ -68,6 +68,7 @@ export const issues: Translation['issues'] = {
       title: () => 'Genehmigen',
       effect: () => 'Prüfe die Anfrage und bestätige sie mit dem Genehmigungspasswort.',
     },
+    Mount: { title: () => 'Einbinden', effect: () => 'Ihre Apps und Ordner sind dann wieder verfügbar.' },
     AllowLan: { title: () => 'Erlauben', effect: () => 'Zugriff erlaubt' },
     BlockLan: { title: () => 'Blockieren', effect: () => 'Zugriff gesperrt' },
     AnswerAtHome: {

@@ -24,6 +24,17 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Schließe die Festplatte ${name} an`,
     advice: 'Schließe die Festplatte an und prüfe Kabel und Stromversorgung. Hearth erkennt sie automatisch.',
   },
+  DiskEjected: {
+    state: 'wartet auf eine ausgeworfene Festplatte',
+    title: (name) => `Die Festplatte ${name} ist ausgeworfen`,
+    advice: 'Schließe die Festplatte bei Bedarf an und binde sie ein.',
+  },
+  DiskRemoved: {
+    state: 'wartet auf eine entfernte Festplatte',
+    title: (name) => `Füge die Festplatte ${name} hinzu`,
+    advice:
+      'Füge die Festplatte unter demselben Namen hinzu. Ist sie verloren, stelle die Daten aus einer Sicherung wieder her.',
+  },
   NasUnreachable: {
     state: 'wartet auf ein NAS',
     title: (name) => `Das NAS für ${name} antwortet nicht`,

@@ -16,6 +16,7 @@ export const safety: Translation['safety'] = {
     SameHardware: 'Daten und ihre Sicherung liegen auf derselben Festplatte.',
     TestFailed: 'Ein Wiederherstellungstest ist fehlgeschlagen.',
     Unusable: 'Ein Sicherungsziel funktioniert nicht.',
+    Disconnected: 'Eine Sicherungsfestplatte ist nicht angeschlossen.',
     Missing: 'Eine Sicherung fehlt.',
     Damaged: 'Eine Sicherung ist beschädigt.',
     NoBackup: 'Nicht alles ist gesichert.',
@@ -31,6 +32,7 @@ export const safety: Translation['safety'] = {
     SameHardware: 'Sicherung auf derselben Festplatte',
     TestFailed: 'Wiederherstellungstest fehlgeschlagen',
     Unusable: 'Sicherungsziel funktioniert nicht',
+    Disconnected: 'Sicherungsfestplatte nicht angeschlossen',
     Missing: 'Sicherung fehlt',
     Damaged: 'Sicherung beschädigt',
     NoBackup: 'Nicht gesichert',
@@ -78,6 +80,10 @@ export const safety: Translation['safety'] = {
       title: 'Eine App speichert Daten außerhalb ihrer Volumes',
       advice:
         'Diese Dateien fehlen in den Sicherungen. Auf der Seite der App siehst du, wo sie liegen, und kannst ein Datenverzeichnis hinzufügen.',
+    },
+    'backup-disconnected': {
+      advice:
+        'Schließe die Festplatte mit den Sicherungen an. Ist sie verloren, füge ein weiteres Sicherungsziel hinzu.',
     },
     'backup-missing': {
       title: 'Eine Sicherung fehlt',

@@ -2,7 +2,9 @@ import type { Translation } from '../translation';
 
 export const storage: Translation['storage'] = {
   title: 'Festplatten',
-  none: 'Alles liegt auf der Systemfestplatte.',
+  none: 'Dein Server hat keine weiteren Festplatten.',
+  removed: (disk, names) =>
+    `Die Festplatte ${disk} wurde entfernt. Bis du sie unter demselben Namen wieder hinzufügst, ist nicht verfügbar: ${names}`,
   some: (count) => `Dein Server hat ${count === 1 ? 'eine weitere Festplatte' : `${count} weitere Festplatten`}.`,
   lead: 'Schließe eine Festplatte an, um den Speicher zu erweitern oder die Videos und Fotos darauf zu nutzen.',
   seeDisk: 'Sieh dir die Festplatte und ihren Zustand an.',
@@ -27,12 +29,13 @@ export const storage: Translation['storage'] = {
     },
     checked: 'Letztes Scrubbing (Integritätsprüfung):',
     eject: 'Auswerfen',
-    ejectHint: 'Apps und Freigaben, die sie nutzen, warten, bis sie wieder eingebunden ist.',
+    ejectTitle: (name) => `Die Festplatte ${name} auswerfen?`,
+    stops: (names) => `Danach nicht mehr verfügbar: ${names}`,
+    unused: 'Keine App und kein Ordner nutzt diese Festplatte.',
     mount: 'Einbinden',
     remove: 'Entfernen',
     removeTitle: (name) => `Die Festplatte ${name} entfernen?`,
-    removeLead:
-      'Ihre Dateien bleiben darauf. Ihre Ordner und deren Apps warten, bis du sie unter diesem Namen wieder hinzufügst.',
+    removeLead: 'Die Dateien bleiben darauf. Um sie wieder zu nutzen, füge die Festplatte unter demselben Namen hinzu.',
     replace: 'Fehlende Festplatte ersetzen',
     saveKey: 'Wiederherstellungsschlüssel speichern',
   },
@@ -41,6 +44,7 @@ export const storage: Translation['storage'] = {
     none: 'Keine Festplatten gefunden.',
     unnamed: 'Festplatte',
     serial: (serial) => `Seriennummer ${serial}`,
+    holds: (names) => `Enthält die Daten von ${names}`,
     backups: 'Als Sicherungsziel ausgewählt.',
     system: 'Systemfestplatte',
     conditions: { Good: 'SMART: in Ordnung', Worn: 'SMART: Verschleiß oder Schäden', Failing: 'SMART: Ausfall droht' },

@@ -69,6 +69,7 @@ export const issues = {
   },
   fixes: {
     Approve: { title: () => 'Approve', effect: () => 'Review the request and approve it with the approval password.' },
+    Mount: { title: () => 'Mount', effect: () => 'Its apps and folders become available again.' },
     AllowLan: { title: () => 'Allow', effect: () => 'Access allowed' },
     BlockLan: { title: () => 'Block', effect: () => 'Access blocked' },
     AnswerAtHome: {

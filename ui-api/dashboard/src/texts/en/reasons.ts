@@ -31,6 +31,16 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `Connect disk ${name}`,
     advice: 'Plug in the disk and check its cable and power supply. Hearth continues once it detects the disk.',
   },
+  DiskEjected: {
+    state: 'is waiting for an ejected disk',
+    title: (name) => `Disk ${name} is ejected`,
+    advice: 'Connect the disk if it’s unplugged, then mount it.',
+  },
+  DiskRemoved: {
+    state: 'is waiting for a removed disk',
+    title: (name) => `Add disk ${name}`,
+    advice: 'Add the disk under Storage with the same name. If it’s lost, restore the data from a backup.',
+  },
   NasUnreachable: {
     state: 'is waiting for a NAS',
     title: (name) => `The NAS for ${name} isn’t responding`,

@@ -16,6 +16,7 @@ export const safety = {
     SameHardware: 'Some data is on the same disk as its backup.',
     TestFailed: 'A restore test failed.',
     Unusable: 'A backup target isn’t working.',
+    Disconnected: 'A backup disk isn’t connected.',
     Missing: 'A backup is missing.',
     Damaged: 'A backup is damaged.',
     NoBackup: 'Not everything is backed up.',
@@ -32,6 +33,7 @@ export const safety = {
     SameHardware: 'Backup on the same disk',
     TestFailed: 'Restore test failed',
     Unusable: 'Backup target not working',
+    Disconnected: 'Backup disk not connected',
     Missing: 'Backup missing',
     Damaged: 'Backup damaged',
     NoBackup: 'Not backed up',
@@ -80,6 +82,9 @@ export const safety = {
       advice:
         'Backups don’t include these files. Open the app’s page to see where they are and to add a data directory.',
     },
+    'backup-disconnected': {
+      advice: 'Connect the backup disk. If the disk is lost, add another backup target.',
+    },
     'backup-missing': {
       title: 'A backup is missing',
       advice: 'Connect the backup disk. If the disk is lost, add another backup target.',
@@ -88,7 +93,7 @@ export const safety = {
       title: 'A backup is overdue',
       advice: 'Connect the backup disk if it’s unplugged, then run a backup.',
     },
-  } as Record<string, { title: string; advice: string }>,
+  } as Record<string, { title?: string; advice: string }>,
   disks: {
     choose: 'Choose a disk',
     withBackups: (disk: string) => `${disk} (contains backups)`,

@@ -1,7 +1,9 @@
 /** The page for disks. */
 export const storage = {
   title: 'Disks',
-  none: 'Everything is stored on the system disk.',
+  none: 'Your server has no additional disks.',
+  removed: (disk: string, names: string) =>
+    `Disk ${disk} was removed. Until you add it again with the same name, these are unavailable: ${names}`,
   some: (count: number) =>
     count === 1 ? 'Your server has 1 additional disk.' : `Your server has ${count} additional disks.`,
   lead: 'Connect a disk to add storage, or to use the videos and photos already on it.',
@@ -27,12 +29,13 @@ export const storage = {
     },
     checked: 'Last scrub (integrity check):',
     eject: 'Eject',
-    ejectHint: 'Apps and shared folders that use this disk are unavailable until it is mounted again.',
+    ejectTitle: (name: string) => `Eject disk ${name}?`,
+    stops: (names: string) => `These will be unavailable: ${names}`,
+    unused: 'No app or folder uses this disk.',
     mount: 'Mount',
     remove: 'Remove',
     removeTitle: (name: string) => `Remove disk ${name}?`,
-    removeLead:
-      'The files stay on the disk. Its folders and the apps that use them are unavailable until you add the disk again with the same name.',
+    removeLead: 'The files stay on the disk. To use them again, add the disk with the same name.',
     replace: 'Replace missing disk',
     saveKey: 'Save disk recovery key',
   },
@@ -41,6 +44,7 @@ export const storage = {
     none: 'No disks found.',
     unnamed: 'Disk',
     serial: (serial: string) => `serial number ${serial}`,
+    holds: (names: string) => `Holds the data of ${names}`,
     backups: 'Selected as a backup target.',
     system: 'system disk',
     conditions: { Good: 'SMART: healthy', Worn: 'SMART: signs of wear or damage', Failing: 'SMART: about to fail' },

@@ -66,6 +66,7 @@ export const issues: Translation['issues'] = {
       title: () => 'Aprobar',
       effect: () => 'Revisa la solicitud y acéptala con la contraseña de aprobación.',
     },
+    Mount: { title: () => 'Montar', effect: () => 'Sus apps y carpetas vuelven a estar disponibles.' },
     AllowLan: { title: () => 'Permitir', effect: () => 'Acceso permitido' },
     BlockLan: { title: () => 'Bloquear', effect: () => 'Acceso bloqueado' },
     AnswerAtHome: {

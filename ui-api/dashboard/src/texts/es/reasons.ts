@@ -30,6 +30,16 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Conecta el disco ${name}`,
     advice: 'Conéctalo y revisa su cable y su alimentación. Hearth lo detecta y continúa.',
   },
+  DiskEjected: {
+    state: 'espera un disco expulsado',
+    title: (name) => `El disco ${name} está expulsado`,
+    advice: 'Conecta el disco si hace falta y móntalo.',
+  },
+  DiskRemoved: {
+    state: 'espera un disco que se quitó',
+    title: (name) => `Añade el disco ${name}`,
+    advice: 'Añade el disco con el mismo nombre. Si se perdió, restaura los datos desde una copia de seguridad.',
+  },
   NasUnreachable: {
     state: 'espera un NAS',
     title: (name) => `El NAS de ${name} no responde`,

@@ -16,6 +16,7 @@ export const safety: Translation['safety'] = {
     SameHardware: 'Hay datos en el mismo disco que su copia.',
     TestFailed: 'Una prueba de restauración ha fallado.',
     Unusable: 'Un destino de copias no funciona.',
+    Disconnected: 'Un disco de copias no está conectado.',
     Missing: 'Falta una copia de seguridad.',
     Damaged: 'Una copia de seguridad está dañada.',
     NoBackup: 'No todo tiene copia de seguridad.',
@@ -31,6 +32,7 @@ export const safety: Translation['safety'] = {
     SameHardware: 'Copia en el mismo disco',
     TestFailed: 'Prueba de restauración fallida',
     Unusable: 'El destino de copias no funciona',
+    Disconnected: 'Disco de copias no conectado',
     Missing: 'Falta la copia',
     Damaged: 'Copia dañada',
     NoBackup: 'Sin copia de seguridad',
@@ -77,6 +79,9 @@ export const safety: Translation['safety'] = {
       title: 'Una app guarda datos fuera de sus volúmenes',
       advice:
         'Las copias de seguridad no incluyen estos archivos. Abre la página de la app para ver dónde están y añadir un directorio de datos.',
+    },
+    'backup-disconnected': {
+      advice: 'Conecta el disco de las copias. Si se ha perdido, añade otro destino de copias.',
     },
     'backup-missing': {
       title: 'Falta una copia de seguridad',

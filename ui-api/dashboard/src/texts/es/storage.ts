@@ -3,7 +3,9 @@ import type { Translation } from '../translation';
 /** The page for disks. */
 export const storage: Translation['storage'] = {
   title: 'Discos',
-  none: 'Todo está en el disco del sistema.',
+  none: 'Tu servidor no tiene más discos.',
+  removed: (disk, names) =>
+    `Se quitó el disco ${disk}. Hasta que lo añadas con el mismo nombre, no están disponibles: ${names}`,
   some: (count) => (count === 1 ? 'Tu servidor tiene un disco más.' : `Tu servidor tiene ${count} discos más.`),
   lead: 'Conecta un disco para tener más espacio o para usar los vídeos y fotos que contiene.',
   seeDisk: 'Mira el disco y su estado.',
@@ -28,12 +30,13 @@ export const storage: Translation['storage'] = {
     },
     checked: 'Última comprobación de integridad (scrub):',
     eject: 'Expulsar',
-    ejectHint: 'Las apps y las carpetas compartidas que lo usan esperan hasta que se vuelva a montar.',
+    ejectTitle: (name) => `¿Expulsar el disco ${name}?`,
+    stops: (names) => `Dejarán de estar disponibles: ${names}`,
+    unused: 'Ninguna app ni carpeta usa este disco.',
     mount: 'Montar',
     remove: 'Quitar',
     removeTitle: (name) => `¿Quitar el disco ${name}?`,
-    removeLead:
-      'Sus archivos se quedan en él. Sus carpetas, y las apps que las usan, esperan hasta que lo añadas de nuevo con este nombre.',
+    removeLead: 'Los archivos se quedan en el disco. Para volver a usarlos, añádelo con el mismo nombre.',
     replace: 'Reemplazar el disco que falta',
     saveKey: 'Guardar la clave de recuperación',
   },
@@ -42,6 +45,7 @@ export const storage: Translation['storage'] = {
     none: 'No se encontraron discos.',
     unnamed: 'Disco',
     serial: (serial) => `número de serie ${serial}`,
+    holds: (names) => `Contiene los datos de ${names}`,
     backups: 'Destino de tus copias de seguridad.',
     system: 'disco del sistema',
     conditions: { Good: 'SMART: correcto', Worn: 'SMART: desgaste o daños', Failing: 'SMART: fallo inminente' },

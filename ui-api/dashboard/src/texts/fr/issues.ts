@@ -71,6 +71,7 @@ export const issues: Translation['issues'] = {
       title: () => 'Approuver',
       effect: () => 'Examinez la demande et validez-la avec le mot de passe d’approbation.',
     },
+    Mount: { title: () => 'Monter', effect: () => 'Ses applis et ses dossiers redeviennent disponibles.' },
     AllowLan: { title: () => 'Autoriser', effect: () => 'Accès autorisé' },
     BlockLan: { title: () => 'Bloquer', effect: () => 'Accès bloqué' },
     AnswerAtHome: {

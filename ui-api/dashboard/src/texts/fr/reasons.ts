@@ -26,6 +26,16 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Branchez le disque ${name}`,
     advice: 'Branchez-le, et vérifiez son câble et son alimentation. Hearth le détecte et continue.',
   },
+  DiskEjected: {
+    state: 'attend un disque éjecté',
+    title: (name) => `Le disque ${name} est éjecté`,
+    advice: 'Branchez le disque au besoin, puis montez-le.',
+  },
+  DiskRemoved: {
+    state: 'attend un disque retiré',
+    title: (name) => `Ajoutez le disque ${name}`,
+    advice: 'Ajoutez le disque sous le même nom. S’il est perdu, restaurez les données depuis une sauvegarde.',
+  },
   NasUnreachable: {
     state: 'attend un NAS',
     title: (name) => `Le NAS de ${name} ne répond pas`,

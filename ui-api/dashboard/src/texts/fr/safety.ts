@@ -16,6 +16,7 @@ export const safety: Translation['safety'] = {
     SameHardware: 'Des données et leur sauvegarde sont sur le même disque.',
     TestFailed: 'Un test de restauration a échoué.',
     Unusable: 'Une destination de sauvegarde ne fonctionne pas.',
+    Disconnected: 'Un disque de sauvegarde n’est pas branché.',
     Missing: 'Il manque une sauvegarde.',
     Damaged: 'Une sauvegarde est endommagée.',
     NoBackup: 'Tout n’est pas sauvegardé.',
@@ -31,6 +32,7 @@ export const safety: Translation['safety'] = {
     SameHardware: 'Sauvegarde sur le même disque',
     TestFailed: 'Échec du test de restauration',
     Unusable: 'Destination de sauvegarde en panne',
+    Disconnected: 'Disque de sauvegarde non branché',
     Missing: 'Sauvegarde manquante',
     Damaged: 'Sauvegarde endommagée',
     NoBackup: 'Pas de sauvegarde',
@@ -78,6 +80,9 @@ export const safety: Translation['safety'] = {
       title: 'Une appli stocke des données hors de ses volumes',
       advice:
         'Les sauvegardes ne contiennent pas ces fichiers. Ouvrez la page de l’appli pour voir où ils sont et ajouter un répertoire de données.',
+    },
+    'backup-disconnected': {
+      advice: 'Branchez le disque des sauvegardes. S’il est perdu, ajoutez une autre destination de sauvegarde.',
     },
     'backup-missing': {
       title: 'Il manque une sauvegarde',

@@ -3,7 +3,9 @@ import { counted, de } from './numbers';
 
 export const storage: Translation['storage'] = {
   title: 'Disques',
-  none: 'Tout est sur le disque système.',
+  none: 'Votre serveur n’a pas d’autre disque.',
+  removed: (disk, names) =>
+    `Le disque ${disk} a été retiré. Indisponibles tant que vous ne l’ajoutez pas sous le même nom : ${names}`,
   some: (count) => `Votre serveur a ${count === 1 ? 'un disque' : counted(count, 'disque')} de plus.`,
   lead: 'Branchez un disque pour ajouter du stockage, ou pour utiliser les vidéos et les photos qu’il contient.',
   seeDisk: 'Consultez le disque et son état.',
@@ -28,12 +30,13 @@ export const storage: Translation['storage'] = {
     },
     checked: 'Dernier contrôle d’intégrité (scrub) :',
     eject: 'Éjecter',
-    ejectHint: 'Les applis et les partages qui l’utilisent attendent qu’il soit monté à nouveau.',
+    ejectTitle: (name) => `Éjecter le disque ${name} ?`,
+    stops: (names) => `Deviendront indisponibles : ${names}`,
+    unused: 'Aucune appli ni aucun dossier n’utilise ce disque.',
     mount: 'Monter',
     remove: 'Retirer',
     removeTitle: (name) => `Retirer le disque ${name} ?`,
-    removeLead:
-      'Ses fichiers restent dessus. Ses dossiers et leurs applis attendent que vous l’ajoutiez à nouveau sous ce nom.',
+    removeLead: 'Les fichiers restent sur le disque. Pour les retrouver, ajoutez-le sous le même nom.',
     replace: 'Remplacer le disque manquant',
     saveKey: 'Enregistrer la clé de récupération',
   },
@@ -42,6 +45,7 @@ export const storage: Translation['storage'] = {
     none: 'Aucun disque trouvé.',
     unnamed: 'Disque',
     serial: (serial) => `numéro de série ${serial}`,
+    holds: (names) => `Contient les données de ${names}`,
     backups: 'Choisi comme destination de sauvegarde.',
     system: 'disque système',
     conditions: {

@@ -1,25 +1,27 @@
 //! Reports the answer of [`crate::safety`]. What a target's own status reports already becomes no second issue.
 
+use std::collections::BTreeSet;
+
 use hearth_api::doctor::Check;
 use hearth_api::safety::{ItemSafety, Rating};
 use hearth_engine::Store;
 use hearth_kinds::backup::Item;
-use hearth_meta::{ObjectRef, Text, text};
+use hearth_kinds::{BackupTarget, Disk};
+use hearth_meta::{ObjectRef, Reason, Text, text};
 
 use super::backends::with_timeout;
 use crate::machine::MachineAccess;
 use crate::safety::{Situation, describe};
 
-const CHECKS: [(&str, Rating, Advice); 5] = [
+const CHECKS: [(&str, Rating, Advice); 6] = [
     ("backup-drive", Rating::SameHardware, || {
         text!(
             AddTargetOnOtherDrive,
             "add a backup target on another disk with `hearth backup add`, or move the data"
         )
     }),
-    ("backup-missing", Rating::Missing, || {
-        text!(PlugInTarget, "connect the disk, or add another backup target with `hearth backup add`")
-    }),
+    ("backup-disconnected", Rating::Disconnected, advise_on_absent_target),
+    ("backup-missing", Rating::Missing, advise_on_absent_target),
     ("backup-overdue", Rating::Overdue, || text!(RunBackupNow, "run `hearth backup now`")),
     ("backup-undecided", Rating::Undecided, || {
         text!(
@@ -41,21 +43,25 @@ pub(super) async fn check_backups(store: &Store, machine: &MachineAccess) -> Vec
         Err(error) => return vec![super::vitals::unreadable(text!(Backups, "backups"), &error)],
     };
     let safety = situation.assess();
+    let has_issue = |target: &str| situation.reports_fault(target) || is_on_missing_disk(store, target);
     let check = |&(name, rating, next): &(&str, Rating, Advice)| {
         let is_reported = |item: &ItemSafety| {
-            matches!(rating, Rating::Missing | Rating::Overdue)
-                && item
-                    .backups
-                    .iter()
-                    .any(|backup| backup.rating == rating && situation.reports_fault(&backup.target))
+            matches!(rating, Rating::Missing | Rating::Disconnected | Rating::Overdue)
+                && item.backups.iter().any(|backup| backup.rating == rating && has_issue(&backup.target))
         };
         let items =
             Vec::from_iter(safety.items.iter().filter(|item| item.rating == rating && !is_reported(item)));
         let affects = items.iter().filter_map(|item| find_reference(&item.item)).collect();
         let names = Vec::from_iter(items.iter().map(|item| item.item.as_str()));
+        let backups = items.iter().flat_map(|item| &item.backups);
+        let unplugged = backups.filter(|it| rating == Rating::Disconnected && it.rating == rating);
+        let subject = Vec::from_iter(BTreeSet::from_iter(unplugged.map(|it| it.target.as_str()))).join(", ");
         // Without a target, the only finding is that nothing is backed up.
-        (!items.is_empty() && !safety.targets.is_empty())
-            .then(|| Check { affects, ..Check::warning(name, describe(rating, &names), next()) })
+        (!items.is_empty() && !safety.targets.is_empty()).then(|| Check {
+            affects,
+            subject,
+            ..Check::warning(name, describe(rating, &names), next())
+        })
     };
     let mut checks = Vec::from_iter(CHECKS.iter().filter_map(check));
     if checks.iter().all(|check| check.message != safety.message) {
@@ -74,6 +80,20 @@ pub(super) async fn check_backups(store: &Store, machine: &MachineAccess) -> Vec
         });
     }
     checks
+}
+
+fn advise_on_absent_target() -> Text {
+    text!(PlugInTarget, "connect the disk, or add another backup target with `hearth backup add`")
+}
+
+/// Whether the target's drive is also a Disk, which has an issue of its own for being unplugged.
+fn is_on_missing_disk(store: &Store, target: &str) -> bool {
+    let target = store.find::<BackupTarget>("", target);
+    let Some(location) = target.as_ref().and_then(|it| it.spec.location.disk.as_ref()) else { return false };
+    store.all_of::<Disk>().iter().any(|disk| {
+        disk.spec.uuid.as_ref() == Some(&location.uuid)
+            && disk.status.as_ref().is_some_and(|it| it.common.reason == Some(Reason::DiskMissing))
+    })
 }
 
 fn find_reference(item: &str) -> Option<ObjectRef> {

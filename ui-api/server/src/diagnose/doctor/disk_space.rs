@@ -66,8 +66,7 @@ pub(super) async fn check_docker_disk(
 }
 
 async fn read_space(file_systems: &dyn FileSystems, path: &str) -> Result<DiskSpace, BackendError> {
-    let found = file_systems.space(path).await?;
-    Ok(DiskSpace { free_bytes: found.free_bytes, total_bytes: found.total_bytes })
+    file_systems.space(path).await.map(crate::used_disks::to_disk_space)
 }
 
 pub(super) fn check_docker_space(root: &Path, space: Result<DiskSpace, BackendError>) -> Check {

@@ -28,7 +28,8 @@ fn describe_obstacle(user: &str, obstacle: Option<PhoneBackupObstacle>) -> Check
         }
         // The share's disk, or Samba, has an issue of its own.
         _ => {
-            let message = text!(PhoneShareUnavailable, "the share with {user}'s camera folder is unavailable");
+            let message =
+                text!(PhoneShareUnavailable, "the share with {user}'s camera folder is unavailable");
             return Check::ok(CHECK, message).unknown();
         }
     };

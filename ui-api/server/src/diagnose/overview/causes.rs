@@ -5,6 +5,7 @@ use std::iter::successors;
 use std::sync::Arc;
 
 use hearth_engine::Object;
+use hearth_kinds::Disk;
 use hearth_kinds::{App, Power};
 use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason, ReasonClass, Summary};
@@ -133,7 +134,7 @@ impl<'a> CauseTree<'a> {
     /// The deepest object that waits for nothing. A problem goes before work that only takes time.
     pub fn root(&self) -> &Step<'a> {
         let root = self.steps.iter().max_by_key(|step| {
-            let is_problem = step.object.is_some_and(needs_action);
+            let is_problem = step.object.is_some_and(needs_action) || step.is_ejected_cause();
             (!step.is_ready(), !step.has_causes, is_problem && !step.has_causes, step.depth, step.weight())
         });
         root.unwrap_or(&self.steps[0])
@@ -154,7 +155,12 @@ impl Step<'_> {
     }
 
     pub fn is_ready(&self) -> bool {
-        self.summary() == Some(Summary::Ready)
+        self.summary() == Some(Summary::Ready) && !self.is_ejected_cause()
+    }
+
+    /// Whether this is an ejected Disk that another object waits for. Such a Disk is Ready, but only a user ends the wait.
+    pub fn is_ejected_cause(&self) -> bool {
+        self.depth > 0 && self.object.and_then(|it| it.spec_of::<Disk>()).is_some_and(|spec| spec.ejected)
     }
 
     /// Orders causes at the same depth.

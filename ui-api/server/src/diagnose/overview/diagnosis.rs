@@ -84,6 +84,11 @@ pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String 
         Diagnosis::DockerUnavailable => {
             "Start Docker with `systemctl start docker`; if it is already running, check the system load"
         }
+        Diagnosis::DiskEjected => "Mount the disk with `hearth disk mount KIND/NAME`",
+        Diagnosis::DiskRemoved => {
+            "Add its drive under the same name, as `hearth disk list` shows; if the drive is lost, run `hearth backup \
+             restore` for each folder and app"
+        }
         Diagnosis::ProxyDown => "See why with `hearth why container/caddy -n system`",
         Diagnosis::NamesUnavailable => {
             "Start Avahi with `systemctl start avahi-daemon`; if it is already running, check the system load"

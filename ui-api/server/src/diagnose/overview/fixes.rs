@@ -46,6 +46,7 @@ impl Situation<'_> {
             }
             Diagnosis::LoopbackOnly => vec![self.configure(), self.logs()],
             Diagnosis::ApprovalOnMachine | Diagnosis::DeviceDisconnected => vec![self.configure()],
+            Diagnosis::DiskEjected => vec![self.mount()],
             Diagnosis::ImageUnknown => vec![self.configure(), self.retry()],
             Diagnosis::ProxyDown | Diagnosis::PortsUnguarded => vec![self.retry()],
             Diagnosis::ReachUndecided => vec![
@@ -77,6 +78,7 @@ impl Situation<'_> {
             | Diagnosis::ServerPaused
             | Diagnosis::NamespacePaused
             | Diagnosis::CheckFailed
+            | Diagnosis::DiskRemoved
             | Diagnosis::GitSuspended
             | Diagnosis::MachineUnreachable
             | Diagnosis::UpgradeFailed => Vec::new(),
@@ -124,6 +126,11 @@ impl Situation<'_> {
         let target = allowed(self.caller, "patch", &self.cause.key().reference(), "")?;
         let input = Input::Now(["metadata", "annotations", RECONCILE_REQUESTED_AT].map(String::from).into());
         Some(Fix::new("Retry", "Retry", merge_patch(&target, json!({}), Some(input))))
+    }
+
+    fn mount(&self) -> Option<Fix> {
+        let target = allowed(self.caller, "patch", &self.cause.key().reference(), "")?;
+        Some(Fix::new("Mount", "Mount", merge_patch(&target, json!({ "spec": { "ejected": false } }), None)))
     }
 
     /// A dependent inherits the pause of its owner. An annotation stays after its time, so the later one counts.

@@ -68,7 +68,7 @@ fn record_of(stored: &HealthIssue) -> Option<IssueRecord> {
     Some(IssueRecord {
         name: stored.name_any(),
         severity: status.severity,
-        since: status.since.as_ref().map(|time| time.0.to_string()),
+        since: status.began_at().map(|time| time.0.to_string()),
         snoozed_until: stored.spec.snoozed_until.as_ref().map(|time| time.0.to_string()),
         blocks: status.blocks.clone(),
     })
@@ -113,7 +113,17 @@ fn issue_of_check(status: &HealthIssueStatus, objects: &Objects, caller: &Caller
 mod tests {
     use hearth_meta::name::check_dns_label;
 
-    use super::name;
+    use super::{HealthIssue, name, record_of};
+
+    #[test]
+    fn recurring_issue_shows_its_latest_start() {
+        let status =
+            serde_json::json!({ "since": "2030-01-01T08:00:00Z", "returnedAt": "2030-01-01T20:00:00Z" });
+        let status = Some(serde_json::from_value(status).unwrap());
+        let issue =
+            HealthIssue { status, ..HealthIssue::new("drive", hearth_kinds::HealthIssueSpec::default()) };
+        assert_eq!(record_of(&issue).unwrap().since.as_deref(), Some("2030-01-01T20:00:00Z"));
+    }
 
     #[test]
     fn names_are_valid_readable_and_distinct() {

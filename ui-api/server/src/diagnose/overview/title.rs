@@ -45,10 +45,9 @@ pub(super) fn of(issue: &Issue) -> Text {
         D::Status(Reason::ObserveOnly) => {
             text!(TitleObservesOnly, "Changes are paused until an admin accepts the configuration database")
         }
-        D::Status(Reason::DiskFull) if issue.severity == Severity::Degraded => {
-            text!(TitleDiskLow, "The disk is running out of space")
-        }
-        D::Status(Reason::DiskFull) => text!(TitleDiskFull, "The disk is full"),
+        D::Status(Reason::DiskFull) => title_of_full_disk(issue),
+        D::DiskEjected => text!(TitleDiskEjected, "Disk {name} is ejected"),
+        D::DiskRemoved => text!(TitleDiskRemoved, "Disk {name} is needed, but is not in Hearth"),
         D::Status(Reason::CrashLoopBackOff | Reason::Restarting) => {
             text!(TitleCrashing, "{name} keeps crashing")
         }
@@ -82,6 +81,27 @@ pub(super) fn of(issue: &Issue) -> Text {
         _ => of_severity(issue.severity, &name),
     };
     title_on(machine_of(issue), sentence)
+}
+
+fn title_of_full_disk(issue: &Issue) -> Text {
+    if is_about_inodes(&issue.message) {
+        title_of_inodes()
+    } else if issue.severity == Severity::Degraded {
+        text!(TitleDiskLow, "The disk is running out of space")
+    } else {
+        text!(TitleDiskFull, "The disk is full")
+    }
+}
+
+/// Whether the message about a full disk says that it lacks inodes, and not space.
+pub(crate) fn is_about_inodes(message: &Text) -> bool {
+    ["DiskOutOfInodes", "NoFreeInodes", "OutOfInodes", "OwnDiskLacksInodes", "OwnDiskOutOfInodes"]
+        .iter()
+        .any(|code| message.has_code(code))
+}
+
+pub(crate) fn title_of_inodes() -> Text {
+    text!(TitleInodes, "A disk has too many files (low on inodes)")
 }
 
 fn of_severity(severity: Severity, name: &Text) -> Text {

@@ -48,8 +48,11 @@ pub(crate) fn open_top(name: &str) -> Result<Option<Directory>, BackendError> {
 pub(super) fn survey(name: &str) -> Result<Option<DiskContents>, BackendError> {
     let Some(top) = open_top(name)? else { return Ok(None) };
     let found = rustix::fs::fstatvfs(top.fd()).map_read_error("read the free space of", top.path())?;
-    let space =
-        Space { free_bytes: found.f_bavail * found.f_frsize, total_bytes: found.f_blocks * found.f_frsize };
+    let space = Space {
+        free_bytes: found.f_bavail * found.f_frsize,
+        total_bytes: found.f_blocks * found.f_frsize,
+        is_out_of_inodes: false,
+    };
     let directories = top.entries()?.into_iter().filter(|entry| entry.kind == FileType::Directory);
     let is_shown = |name: &String| {
         !name.starts_with('.') && !OF_A_NAS.contains(&name.as_str()) && !NOT_OF_USERS.contains(&name.as_str())

@@ -342,7 +342,10 @@ mod tests {
     #[test]
     fn leaves_the_room_at_which_recycle_bins_are_emptied() {
         let fits = |free: u64, total: u64, file: u64| {
-            has_room(Space { free_bytes: free << 30, total_bytes: total << 30 }, file << 30)
+            has_room(
+                Space { free_bytes: free << 30, total_bytes: total << 30, is_out_of_inodes: false },
+                file << 30,
+            )
         };
         assert!(fits(12, 100, 1) && !fits(12, 100, 2));
         assert!(fits(30, 4000, 9) && !fits(30, 4000, 10));
