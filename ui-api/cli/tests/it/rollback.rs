@@ -92,7 +92,7 @@ async fn rollback_explains_errors() {
     server.run(&["delete", "app/photos", "--timeout", "30s"]).await;
     let output = server.run(&["rollback", "app/photos"]).await;
     assert!(
-        output.exit == Exit::NotFound && output.stderr.contains("hearth configuration adopt app/photos"),
+        output.exit == Exit::NotFound && output.stderr.contains("install it again"),
         "{output:?}"
     );
     let output = server.run(&["rollback", "app/fotos"]).await;
