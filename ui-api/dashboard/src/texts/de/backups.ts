@@ -253,10 +253,10 @@ export const backups: Translation['backups'] = {
     copyNameHint: 'Kleinbuchstaben, Ziffern und Bindestriche.',
     consequences: {
       inPlace: [
-        'Datenbank, Einstellungen und Version der App werden auf diese Sicherung zurückgesetzt. Was seitdem eingegeben wurde, fehlt dann in der App.',
+        'Datenbank und Version der App werden auf diese Sicherung zurückgesetzt. Was seitdem eingegeben wurde, zeigt die App dann nicht mehr.',
         'Die App stoppt für einen Moment. Andere Apps laufen weiter.',
-        'Was ersetzt wird, bleibt auf dem Server, bis du es verwirfst.',
-        'Dateien, die seitdem hinzugekommen sind, bleiben.',
+        'Die aktuelle Datenbank bleibt als Snapshot erhalten, sodass du die Wiederherstellung rückgängig machen kannst.',
+        'Große Dateien, die die App getrennt speichert, etwa Fotos, bleiben auf der Festplatte. Die neueren zeigt die App aber vielleicht nicht an.',
       ],
       beside: [
         'Eine zweite App erscheint, mit der Datenbank und der Version dieser Sicherung. Nichts wird ersetzt.',

@@ -249,10 +249,10 @@ export const backups = {
     copyNameHint: 'Lowercase letters, digits and hyphens.',
     consequences: {
       inPlace: [
-        'The app’s database, settings and version are rolled back to this backup. Anything entered in the app since then is removed.',
+        'The app’s database and version are rolled back to this backup. The app no longer shows anything entered since then.',
         'The app stops briefly. Other apps keep running.',
-        'The replaced data is kept on the server until you discard it.',
-        'Files added since the backup are kept.',
+        'The current database is kept as a snapshot, so you can undo the restore.',
+        'Large files that the app stores separately, such as photos, stay on disk, but the app may not list the newer ones.',
       ],
       beside: [
         'A second app is created with the database and version from this backup. Nothing is replaced.',

@@ -253,10 +253,10 @@ export const backups: Translation['backups'] = {
     copyNameHint: 'Minúsculas, números y guiones.',
     consequences: {
       inPlace: [
-        'La base de datos, los ajustes y la versión de la app vuelven a los de esta copia. Lo que se guardó en ella después desaparece de la app.',
+        'La base de datos y la versión de la app vuelven a las de esta copia. La app deja de mostrar lo que se guardó después.',
         'La app se detiene un momento. Las demás siguen en marcha.',
-        'Lo que se reemplaza se queda en el servidor hasta que lo descartes.',
-        'Los archivos añadidos después se conservan.',
+        'La base de datos actual se conserva como instantánea, así que puedes deshacer la restauración.',
+        'Los archivos grandes que la app guarda aparte, como las fotos, siguen en el disco, pero puede que la app no muestre los más recientes.',
       ],
       beside: [
         'Aparece una segunda app, con la base de datos y la versión de esta copia. No se reemplaza nada.',

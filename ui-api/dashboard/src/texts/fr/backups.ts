@@ -259,10 +259,10 @@ export const backups: Translation['backups'] = {
     copyNameHint: 'Minuscules sans accent, chiffres et tirets.',
     consequences: {
       inPlace: [
-        'La base de données de l’appli, ses réglages et sa version reviennent à cette sauvegarde. Ce qui a été saisi depuis disparaît de l’appli.',
+        'La base de données et la version de l’appli reviennent à cette sauvegarde. L’appli n’affiche plus ce qui a été saisi depuis.',
         'L’appli s’arrête un instant. Les autres restent en marche.',
-        'Ce qui est remplacé reste sur le serveur jusqu’à ce que vous le supprimiez.',
-        'Les fichiers ajoutés depuis sont conservés.',
+        'La base de données actuelle est conservée dans un instantané, ce qui permet d’annuler la restauration.',
+        'Les gros fichiers que l’appli stocke à part, comme les photos, restent sur le disque, mais l’appli peut ne pas afficher les plus récents.',
       ],
       beside: [
         'Une deuxième appli apparaît, avec la base de données et la version de cette sauvegarde. Rien n’est remplacé.',
