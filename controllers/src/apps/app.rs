@@ -98,7 +98,7 @@ pub use data_changes::{check_kept_passwords, package_step_id};
 pub use databases::database_directory;
 pub use grants::has_revoked;
 pub use kept_data::snapshots::remove_snapshots;
-pub use kept_data::{DataOwner, EARLIER_APPS, find_data_owner, has_kept_data, list_earlier_apps};
+pub use kept_data::{DataOwner, EARLIER_APPS, KeptApp, find_data_owner, has_kept_data, list_earlier_apps};
 pub use lint::lint;
 pub use observe::AppObservation;
 pub(crate) use record::{Origin, owner};

@@ -53,7 +53,7 @@ pub use joined::find_outage;
 pub use lost::{LostItem, list_lost};
 pub use network::{Inclusion, find_inclusion};
 use procedure::RunOperation;
-pub use restore::{list_saved_items, measure_space};
+pub use restore::{check_restore, list_saved_items, measure_space};
 pub use target::describe_findings;
 
 /// The server's own files in a configuration backup, such as the local CA that phones trust.

@@ -20,6 +20,8 @@ pub struct HistoryRow {
     /// The resourceVersion that the write created.
     pub resource_version: i64,
     pub at: Timestamp,
+    /// The object's UID. Objects that had the same name share one history.
+    pub uid: String,
     /// The generation after the write.
     pub generation: i64,
     /// `create`, `restore`, `update` or `delete`.
@@ -109,6 +111,7 @@ impl HistoryRow {
         Ok(Self {
             resource_version,
             at: text("at")?.parse().map_err(|error| sqlx::Error::Decode(Box::new(error)))?,
+            uid: row.try_get("uid")?,
             generation: row.try_get("generation")?,
             verb: row.try_get("verb")?,
             actor: row.try_get("actor")?,

@@ -33,6 +33,7 @@ mod machines;
 mod network;
 mod new_machine;
 mod pruning;
+mod removed_apps;
 mod repairs;
 mod retention;
 mod revoked;

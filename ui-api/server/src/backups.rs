@@ -11,7 +11,7 @@ use hearth_backends::restore_space::RequiredSpace;
 use hearth_backends::saved_item::{SavedItem, is_future};
 use hearth_backends::{BackendError, Repositories};
 use hearth_controllers::operations::backups::{
-    find_target, list_saved_items, measure_space, request_reconcile,
+    check_restore, find_target, list_saved_items, measure_space, request_reconcile,
 };
 use hearth_controllers::support::machines::Machines;
 use hearth_engine::{Key, Store};
@@ -110,6 +110,17 @@ impl OpenTarget {
     ) -> Result<Vec<(String, RequiredSpace)>, BackendError> {
         let _turn = READERS.acquire().await;
         measure_space(&self.store, machines, restore, (&self.target, item, snapshot)).await
+    }
+
+    /// Why restoring an app from this snapshot would be refused.
+    pub(crate) async fn check_restore(
+        &self,
+        machines: &dyn Machines,
+        restore: &Restore,
+        (item, snapshot): (&str, &str),
+    ) -> Result<Option<Text>, BackendError> {
+        let _turn = READERS.acquire().await;
+        check_restore(&self.store, machines, restore, (&self.target, item, snapshot)).await
     }
 
     /// The items of the server whose configuration is in this snapshot.

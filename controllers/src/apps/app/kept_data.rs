@@ -10,7 +10,7 @@ use hearth_charts::yaml;
 use hearth_engine::controller::{Desired, Plan, StepError, Wait};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
 use hearth_kinds::app::KeptData;
-use hearth_kinds::{App, AppSpec, Volume};
+use hearth_kinds::{App, AppSpec};
 use hearth_meta::labels::{IGNORE_KEPT_DATA, IMPORTED_BY, USE_KEPT_DATA};
 use hearth_meta::node::node_of;
 use hearth_meta::{ObjectMeta, Reason, Text, text};
@@ -18,12 +18,13 @@ use hearth_meta::{ObjectMeta, Reason, Text, text};
 use super::act::write_failed;
 use super::{AppController, AppStep, Record};
 use crate::support::errors::step_error;
-use crate::support::naming::child_name;
 use crate::support::triggers::wait_for_machine;
 
+mod kept_app;
 mod search;
 pub(super) mod snapshots;
 
+pub use kept_app::KeptApp;
 pub use search::{DataOwner, EARLIER_APPS, find_data_owner, has_kept_data, list_earlier_apps};
 
 /// The data of deleted apps that a new app has neither used nor ignored, newest first.
@@ -144,25 +145,18 @@ impl AppController {
             .search_machines(desired)
             .await
             .map_err(|it| StepError::new(Reason::BackendUnavailable, it.0))?;
-        let Some(KeptCopy { node, record: Some(record), .. }) =
-            copies.0.into_iter().find(|copy| copy.id == id)
+        let Some(KeptCopy { node, .. }) = copies.0.into_iter().find(|it| it.id == id && it.record.is_some())
         else {
             return Ok(());
         };
-        let listed =
-            self.machines.backends(&node).map_err(step_error)?.volumes.list().await.map_err(step_error)?;
-        let volume = |name: &str| Key::of::<Volume>(desired.namespace(), name);
-        let recorded = record.children.iter().filter(|child| child.is::<Volume>());
-        let mut uids = Vec::from_iter(recorded.map(|child| (volume(child.name()), child.uid().to_owned())));
-        for listed in listed.into_iter().filter(|it| it.data_dir.instance == id) {
-            if uids.iter().all(|(_, uid)| *uid != listed.marker) {
-                uids.push((volume(&child_name(desired.name(), &listed.data_dir.path)), listed.marker));
-            }
-        }
-        uids.retain(|(_, uid)| self.store.by_uid(uid).is_none());
-        self.store.reserve_uids(uids).await.map_err(write_failed)?;
+        let backends = self.machines.backends(&node).map_err(step_error)?;
+        let Some(removed) = KeptApp::load(&backends, &node, id).await.map_err(step_error)? else {
+            return Ok(());
+        };
+        removed.attach(&self.store).await.map_err(write_failed)?;
+        removed.allow_declared_version(&self.store).await.map_err(step_error)?;
 
-        let kept = record.app.spec_of::<App>().cloned();
+        let kept = removed.record.app.spec_of::<App>().cloned();
         let other_node = (node != node_of(&desired.object.metadata)).then_some(node);
         let generation = desired.object.metadata.generation;
         let continue_with_data = move |stored: &Object| {

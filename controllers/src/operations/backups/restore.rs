@@ -43,6 +43,7 @@ mod later;
 mod lost_disks;
 mod machine;
 mod parking;
+mod removed;
 mod revoked;
 mod secrets;
 mod space;
@@ -57,6 +58,7 @@ use later::LaterBackups;
 pub(super) use first_backup::wait_for_home;
 pub(super) use lost_disks::relocate;
 pub(super) use parking::is_parked;
+pub use removed::check_restore;
 pub use space::{list_saved_items, measure_space};
 pub(super) use superseded::list_superseded;
 
@@ -236,7 +238,10 @@ impl RestoreProcedure {
             }
             parsed => parsed?,
         };
-        app::check_fits_replicas(&self.0, restore, &description, &phase.item)?;
+        if Box::pin(removed::bring_back(&self.0, restore, &description, phase)).await? {
+            return files::finish(phase);
+        }
+        app::check_fits_replicas(&self.0.store, restore, &description, &phase.item)?;
         let is_in_place = restore.spec.r#as.is_none() && !restore.spec.test;
         if let Some(object) = joined::find_object(&self.0.store, &phase.item.item).filter(|_| is_in_place) {
             check_not_importing(&self.0.store, &phase.item, object.uid())?;

@@ -154,20 +154,6 @@ fn long_update_that_cannot_pull_blocks_neither() {
 
 #[test]
 #[ignore = "long"]
-fn long_kept_data_of_removed_app_is_not_replaced() {
-    let mut simulation = home(Simulation::new(57));
-    succeed(&mut simulation, &backup("first"));
-    write_notes(&simulation, "changed");
-    let rows = directory(&simulation, "ledger", "rows");
-    simulation.delete("App", "ledger");
-    wait_until(&mut simulation, "the removal", |it| status(it, "App", "ledger").is_null());
-    let message = item(&complete(&mut simulation, &restore_ledger()), "app/ledger")["message"].to_string();
-    assert!(message.contains("hearth configuration adopt app/household/ledger"), "{message}");
-    assert_eq!(simulation.machine.read_data(&rows)[super::NOTE], "changed");
-}
-
-#[test]
-#[ignore = "long"]
 fn long_secrets_are_saved_despite_an_unreadable_record() {
     let web =
         json!({ "image": "registry.home/wiki:1", "expose": ["8080"], "environment": { "DOOR": "${DOOR}" } });

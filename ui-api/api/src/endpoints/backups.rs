@@ -33,6 +33,7 @@ endpoints! {
         { access: Admins, query: RestoreChoiceQuery, returns: RestoreChoice }
 
     /// Compares the space that restoring an app, a folder or the whole server would need with the free space on each disk.
+    /// Responds with 422 if the restore of an app would be refused.
     ShowRestoreSpace: POST "/hearth/v1/restore-space" { access: Admins, body: RestoreSpec, returns: List<RestoreSpace> }
 
     /// Lists the files of one directory in a backup.

@@ -230,10 +230,7 @@ fn words(item: &Item) -> (&'static str, &'static str) {
     match item.kind {
         ItemKind::AppData => ("app data", "delete files in the app, or run `hearth uninstall NAME --data`"),
         ItemKind::Snapshots => ("snapshots", "`hearth get snapshots -A`, then `hearth delete snapshot/NAME`"),
-        ItemKind::RemovedApp => (
-            "removed app",
-            "`hearth configuration adopt app/NAMESPACE/NAME`, then `hearth uninstall NAME --data`",
-        ),
+        ItemKind::RemovedApp => ("removed app", "choose Delete data under Removed apps in the App Store"),
         ItemKind::BackupCopy => ("backup copy", "the next backup removes it if the disk is low on space"),
         ItemKind::Folder => ("folder", "delete files from its share, and empty the recycle bin"),
     }

@@ -169,7 +169,9 @@ pub(super) fn undo_hint(
 fn deleted_error(target: &Target) -> Failure {
     let message = format!("{target} was deleted and cannot be rolled back");
     let next = match target.kind.kind {
-        "App" => "install it again to use its kept data, or restore it with `hearth backup restore`".to_owned(),
+        "App" => {
+            "install it again to use its kept data, or restore it with `hearth backup restore`".to_owned()
+        }
         _ => format!("see its last spec in `hearth history {target} --full` and create it again"),
     };
     Failure::new(Exit::NotFound, message).hint(next)
@@ -201,7 +203,8 @@ fn select_generation<'a>(
     rows: &'a [ChangeWithSpec],
 ) -> Result<&'a ChangeWithSpec, Failure> {
     let current_generation = object.metadata.generation.unwrap_or(0);
-    let first = rows.iter().rposition(|row| ["create", "restore"].contains(&row.change.verb.as_str())).unwrap_or(0);
+    let first =
+        rows.iter().rposition(|row| ["create", "restore"].contains(&row.change.verb.as_str())).unwrap_or(0);
     // Earlier entries belong to a deleted object with the same name.
     let own_rows = &rows[first..];
     let with_spec =

@@ -18,6 +18,7 @@ mod app_files;
 mod doctor;
 mod support;
 mod credentials;
+mod removed_apps;
 mod repository;
 mod rollback;
 mod edit;

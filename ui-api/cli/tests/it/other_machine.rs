@@ -148,8 +148,9 @@ async fn each_machine_has_its_own_database_server() {
         assert_eq!(passwords.unwrap().body["data"].as_object().unwrap().len(), 1);
     }
     run(&server, "uninstall far").await;
-    let adoption = attempt(&server, "configuration adopt app/far").await;
-    has(&(adoption.stdout + &adoption.stderr), "attic would get the Secret db");
+    run(&server, "configuration adopt app/far").await;
+    run(&server, "wait app/far --for=Ready --timeout 90s").await;
+    assert_eq!(node_of(&server, "Container", "household", "far-web"), "attic");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -91,10 +91,7 @@ async fn rollback_explains_errors() {
     server.finalize_later("App", "photos");
     server.run(&["delete", "app/photos", "--timeout", "30s"]).await;
     let output = server.run(&["rollback", "app/photos"]).await;
-    assert!(
-        output.exit == Exit::NotFound && output.stderr.contains("install it again"),
-        "{output:?}"
-    );
+    assert!(output.exit == Exit::NotFound && output.stderr.contains("install it again"), "{output:?}");
     let output = server.run(&["rollback", "app/fotos"]).await;
     assert_eq!(output.exit, Exit::NotFound, "{output:?}");
 }

@@ -2,6 +2,7 @@
 //!
 //! - An app is restored from the record in its folder, with its dependents and all their uids. Its containers and networks
 //!   then belong to this store, and nothing else of the other store does.
+//! - A removed app comes back through [`KeptApp`], as it does when it is reinstalled.
 //! - `system` is Hearth's own resources, such as the proxy. They are declared again under their existing uids.
 //! - `volume/NAME` writes the marker of that Volume into its data directory.
 //!
@@ -12,7 +13,7 @@ use std::collections::BTreeSet;
 use hearth_api::recover::{AdoptionReport, RefusedItem};
 use hearth_backends::Backends;
 use hearth_backends::volumes::{DataDir, DataDirState};
-use hearth_controllers::apps::app::{Record, check_kept_passwords};
+use hearth_controllers::apps::app::{KeptApp, Record, check_kept_passwords};
 use hearth_controllers::support::naming::Naming;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
@@ -23,7 +24,7 @@ use hearth_meta::{Text, text};
 
 use super::inventory::{Inventory, ManagedResource, qualified_name, read_inventory};
 use super::joined;
-use super::restore::restore;
+use super::restore::{create_namespace, describe_missing_secrets, restore};
 
 /// Names Hearth's own resources in a request.
 const SYSTEM_RESOURCES: &str = "system";
@@ -120,11 +121,7 @@ impl Adoption<'_> {
     }
 
     /// Returns what could not be restored.
-    pub(super) async fn adopt_app(
-        &self,
-        app: &AdoptableApp<'_>,
-        inventory: &Inventory,
-    ) -> Result<Vec<String>, Text> {
+    async fn adopt_app(&self, app: &AdoptableApp<'_>, inventory: &Inventory) -> Result<Vec<String>, Text> {
         let key = app.record.app.key();
         if let Some(existing) = self.store.get(&key) {
             let mut offered = existing.status_of::<App>().into_iter().flat_map(|status| &status.kept_data);
@@ -138,34 +135,70 @@ impl Adoption<'_> {
             ));
         }
         check_kept_passwords(self.store, app.record).map_or(Ok(()), Err)?;
+        if app.record.is_deleted {
+            return self.bring_back(app, inventory).await;
+        }
+        self.restore_record(app, inventory).await
+    }
+
+    async fn bring_back(&self, app: &AdoptableApp<'_>, inventory: &Inventory) -> Result<Vec<String>, Text> {
+        let refused = |error: WriteError| match error {
+            WriteError::Conflict(cause) => cause,
+            other => Text::detail(other),
+        };
+        let kept = KeptApp::load(self.backends, self.node, app.uid).await.map_err(Text::detail)?;
+        let kept = kept.ok_or_else(removed_app_not_found)?;
+        kept.check_owner(self.store).await.map_err(refused)?;
+        let (record, left_out) = match kept.find_last_app(self.store).await.map_err(refused)? {
+            Some(last) => (Record { app: last, ..app.record.clone() }, None),
+            None => joined::confine(self.store, app.record, self.node).map_err(Text::detail)?,
+        };
+        self.claim_resources(app, &[], inventory).await?;
+        let namespace = record.app.key().namespace;
+        create_namespace(self.store, &namespace, &self.options).await.map_err(Text::detail)?;
+        kept.bring_back(self.store, record.app.clone(), &self.options).await.map_err(refused)?;
+        Ok(describe_missing_secrets(self.store, &record).into_iter().chain(left_out).collect())
+    }
+
+    /// Restores the app with all the objects in its record. Returns what could not be restored.
+    pub(super) async fn restore_record(
+        &self,
+        app: &AdoptableApp<'_>,
+        inventory: &Inventory,
+    ) -> Result<Vec<String>, Text> {
         let (record, left_out) = match self.node {
             MAIN => (app.record.clone(), None),
             node => joined::confine(self.store, app.record, node).map_err(Text::detail)?,
         };
+        self.claim_resources(app, &app.record.children, inventory).await?;
+        let restored = restore(self.store, &record, &self.options).await.map_err(Text::detail)?;
+        Ok(restored.problems.into_iter().chain(left_out).collect())
+    }
+
+    /// Reserves the UIDs of the app's resources that are not among the `restored` objects. This comes before the objects
+    /// exist, so that no reconcile treats their resources as foreign.
+    async fn claim_resources(
+        &self,
+        app: &AdoptableApp<'_>,
+        restored: &[Object],
+        inventory: &Inventory,
+    ) -> Result<(), Text> {
         let resources = || inventory.resources.iter().filter(|resource| resource.owner_uid == app.uid);
-        // Before the objects exist, so that no reconcile treats their resources as foreign.
         for lineage in resources().map(|resource| resource.lineage.as_str()).collect::<BTreeSet<_>>() {
             self.adopt_lineage(lineage).await.map_err(Text::detail)?;
         }
-        let is_recorded =
-            |resource: &&ManagedResource| app.record.children.iter().any(|part| part.uid() == resource.uid);
-        let unrecorded = resources().filter(|resource| !is_recorded(resource));
+        let others = resources().filter(|resource| restored.iter().all(|part| part.uid() != resource.uid));
         let mut uids: Vec<(Key, String)> =
-            unrecorded.filter_map(|resource| Some((resource.key.clone()?, resource.uid.clone()))).collect();
+            others.filter_map(|resource| Some((resource.key.clone()?, resource.uid.clone()))).collect();
         let own = inventory.instances.iter().filter(|instance| instance.name == app.uid);
         uids.extend(own.flat_map(|instance| instance.unrecorded_volumes()));
         if self.node != MAIN {
-            uids.retain(|(part, _)| part.namespace == key.namespace);
+            let namespace = app.record.app.key().namespace;
+            uids.retain(|(part, _)| part.namespace == namespace);
             uids.extend(joined::database_parts(self.store, inventory, self.node));
         }
-        self.store.reserve_uids(uids).await.map_err(Text::detail)?;
-        Ok(restore(self.store, &record, &self.options)
-            .await
-            .map_err(Text::detail)?
-            .problems
-            .into_iter()
-            .chain(left_out)
-            .collect())
+        uids.retain(|(_, uid)| self.store.by_uid(uid).is_none());
+        self.store.reserve_uids(uids).await.map_err(Text::detail)
     }
 
     /// A new app of the same name waits for a decision about this data, and its controller attaches it.
@@ -238,6 +271,10 @@ impl Adoption<'_> {
         let result = self.backends.volumes.adopt(&data_dir, marker.as_deref(), object.uid()).await;
         result.map_err(|error| error.to_string())
     }
+}
+
+pub(super) fn removed_app_not_found() -> Text {
+    text!(RemovedAppNotFound, "no removed app has this UID; see `hearth configuration status`")
 }
 
 fn record_result(report: &mut AdoptionReport, item: &str, result: Result<Vec<String>, Text>) {

@@ -10,13 +10,14 @@ use std::time::Duration;
 
 use axum::http::StatusCode;
 use hearth_backends::volumes::{DataDir, DataDirState};
-use hearth_controllers::apps::app::{Record, remove_snapshots};
+use hearth_controllers::apps::app::{DataOwner, Record, find_data_owner, remove_snapshots};
+use hearth_engine::Object;
 use hearth_engine::store::{Deletion, Preconditions};
-use hearth_kinds::{App, Container, DataPolicy, Database, Power, Volume};
+use hearth_kinds::{App, Container, DataPolicy, Database, Power, Snapshot, Volume};
 use hearth_meta::{Text, text};
 use hearth_wire::ApiError;
 
-use super::adopt::{AdoptableApp, Adoption, adoptable_apps};
+use super::adopt::{AdoptableApp, Adoption, adoptable_apps, removed_app_not_found};
 use super::inventory::{Inventory, read_inventory};
 use crate::backups::{conflict, not_found};
 
@@ -35,19 +36,25 @@ pub(crate) async fn delete_data(adoption: Adoption<'_>, uid: &str) -> Result<(),
     let Adoption { store, backends, naming, .. } = adoption;
     let inventory = read_inventory(backends, naming).await.map_err(backend_failed)?;
     let app = adoptable_apps(store, &inventory).into_iter().find(|it| it.uid == uid && it.record.is_deleted);
-    let app = app.ok_or_else(|| {
-        not_found(text!(RemovedAppNotFound, "no removed app has this UID; see `hearth configuration status`"))
-    })?;
+    let app = app.ok_or_else(|| not_found(removed_app_not_found()))?;
     let (key, mut record) = (app.record.app.key(), app.record.clone());
-    if store.get(&key).is_some() {
+    // A later user with the same username must not have the app even briefly. Only a database cannot be deleted without it.
+    let is_of_earlier_user =
+        find_data_owner(store, &record).await.map_err(backend_failed)? == DataOwner::Other;
+    if store.get(&key).is_some() || is_of_earlier_user && !record.children.iter().any(Object::is::<Database>)
+    {
         return delete_beside_namesake(&adoption, &record, &inventory).await;
     }
     let stopped = record
         .app
         .with_spec::<App>(|spec| (spec.state, spec.data_policy) = (Power::Stopped, DataPolicy::Delete));
     record.app = stopped.map_err(ApiError::internal)?;
-    record.children.retain(|child| !child.is::<Container>());
-    adoption.adopt_app(&AdoptableApp { record: &record, ..app }, &inventory).await.map_err(unavailable)?;
+    // A Snapshot that the removal has deleted would report missing data. The App deletes those that are still on disk.
+    record.children.retain(|child| !child.is::<Container>() && !child.is::<Snapshot>());
+    adoption
+        .restore_record(&AdoptableApp { record: &record, ..app }, &inventory)
+        .await
+        .map_err(unavailable)?;
     // Before its controller has seen it, the App would be removed without its data.
     for _ in 0..MAX_POLLS {
         if store.by_uid(uid).is_some_and(|app| app.is_observed()) {

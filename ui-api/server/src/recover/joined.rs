@@ -68,3 +68,31 @@ pub(super) fn database_parts(store: &Store, inventory: &Inventory, node: &str) -
     parts.retain(|(key, _)| key.name.trim_end_matches("-accounts").ends_with(&format!("-on-{node}")));
     parts
 }
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use hearth_engine::{OpenOptions, SystemClock, WriteOptions};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn record_that_names_another_secret_is_refused() {
+        let (folder, options) = (tempfile::tempdir().unwrap(), WriteOptions::controller("test"));
+        let (kinds, clock) =
+            (hearth_kinds::all(&hearth_kinds::Settings::default()), Arc::new(SystemClock::start()));
+        let store = Store::open(OpenOptions { data_dir: folder.path().into(), kinds, clock }).await.unwrap();
+        super::super::restore::create_namespace(&store, "household", &options).await.unwrap();
+        let secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "db", "namespace": "household" } });
+        store.create(Object::from_value(secret).unwrap(), &options).await.unwrap();
+        let value = json!({ "name": "PW", "valueFrom": { "secretKeyRef": { "name": "db", "key": "a" } } });
+        let record = json!({
+            "apiVersion": "hearth.dev/v1", "kind": "App",
+            "metadata": { "name": "far", "namespace": "household", "uid": "00000000-0000-4000-8000-000000000001" },
+            "spec": { "compose": "services: { web: { image: far } }", "values": [value] },
+        });
+        let record = Record::parse(record.to_string().as_bytes()).unwrap();
+        assert!(confine(&store, &record, "attic").unwrap_err().contains("attic would get the Secret db"));
+    }
+}

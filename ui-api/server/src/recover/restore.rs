@@ -36,16 +36,22 @@ pub async fn restore(store: &Store, record: &Record, options: &WriteOptions) -> 
             Err(reason) => restored.problems.push(format!("{}: {reason}", part.key())),
         }
     }
-    for (name, key) in record.secrets() {
-        if !has_secret(store, &namespace, &name, &key) {
-            let message = format!(
-                "Secret {namespace}/{name} with the key {key} is missing, and {} uses it",
-                record.app.key()
-            );
-            restored.problems.push(format!("{message}; create it again"));
-        }
-    }
+    restored.problems.extend(describe_missing_secrets(store, record));
     Ok(restored)
+}
+
+/// Describes the Secrets that the app uses and the store lacks.
+pub(super) fn describe_missing_secrets(store: &Store, record: &Record) -> Vec<String> {
+    let app = record.app.key();
+    let missing =
+        record.secrets().into_iter().filter(|(name, key)| !has_secret(store, &app.namespace, name, key));
+    let describe = |(name, key): (String, String)| {
+        format!(
+            "Secret {}/{name} with the key {key} is missing, and {app} uses it; create it again",
+            app.namespace
+        )
+    };
+    missing.map(describe).collect()
 }
 
 async fn restore_object(store: &Store, object: Object, options: &WriteOptions) -> Result<(), String> {
@@ -60,7 +66,11 @@ async fn restore_object(store: &Store, object: Object, options: &WriteOptions) -
     }
 }
 
-async fn create_namespace(store: &Store, name: &str, options: &WriteOptions) -> Result<(), String> {
+pub(super) async fn create_namespace(
+    store: &Store,
+    name: &str,
+    options: &WriteOptions,
+) -> Result<(), String> {
     let namespace = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": name } });
     let namespace = Object::from_value(namespace)?;
     match store.create(namespace, options).await {

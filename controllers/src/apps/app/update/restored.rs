@@ -67,6 +67,17 @@ pub(crate) fn recreated(app: &App, origin: &Origin, mut saved: Files) -> Result<
     Ok(saved)
 }
 
+/// Ends the hold on the version that a removed app's spec declared, and returns whether there was one. A damaged journal
+/// is left for the App to report.
+pub(in crate::apps::app) fn release_held_source(files: &mut Files) -> bool {
+    let Ok(mut journal) = Journal::parse(files) else { return false };
+    let was_held = journal.hold.take_if(|hold| hold.source.is_some()).is_some();
+    if was_held {
+        journal.write(&Sources::read(files), files);
+    }
+    was_held
+}
+
 /// Records in the journal that the app's repair commands and its `afterRestore` hook must run, if it has any.
 /// `occasion` identifies the restore.
 pub(crate) fn request_hook(app: &App, occasion: &str, files: &mut Files) -> Result<(), Text> {

@@ -8,11 +8,12 @@
 
 use std::collections::BTreeMap;
 
+use hearth_backends::Backends;
 use hearth_backends::snapshots::SnapshotId;
 use hearth_backends::transfers::{Destination, Saved, Work};
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_engine::controller::content_hash;
-use hearth_engine::{Key, Object, WriteOptions};
+use hearth_engine::{Key, Object, Store, WriteOptions};
 use hearth_kinds::app::DataClass;
 use hearth_kinds::backup::{Item, ItemPhase, ItemStatus};
 use hearth_kinds::{App, Restore, Volume};
@@ -79,12 +80,12 @@ pub(super) fn read(
 /// If the installed app runs as replicas on any machine (`node: Any`) and the backup is of a single-machine app, checks
 /// that the backed-up app can run as replicas too.
 pub(super) fn check_fits_replicas(
-    home: &BackupContext,
+    store: &Store,
     restore: &Restore,
     description: &Description,
     item: &ItemStatus,
 ) -> Result<(), Text> {
-    let live = find_object(&home.store, &item.item)
+    let live = find_object(store, &item.item)
         .filter(|it| it.spec_of::<App>().is_some_and(|spec| spec.node.as_deref() == Some(ANY)));
     let Some(live) = live.filter(|_| !copy::is_copy(restore)) else { return Ok(()) };
     let (mut app, saved) = (live.typed::<App>()?, description.find::<App>()?);
@@ -168,7 +169,7 @@ pub(super) async fn prepare(
                 live.uid().to_owned()
             }
             None => {
-                let instance = check_new(home, app, &description).await?;
+                let instance = check_new(&home.store, &home.backends, app, &description).await?;
                 storage::assign_disk(home, &instance, disk.as_deref(), phase).await?;
                 instance
             }
@@ -210,22 +211,28 @@ pub(super) async fn prepare(
 }
 
 /// Checks for URL and port conflicts before the download, and returns the App's UID.
-async fn check_new(home: &BackupContext, app: Object, description: &Description) -> Result<String, Halt> {
-    let app = home.store.restore(app, &WriteOptions { dry_run: true, ..write_options() }).await?;
+pub(super) async fn check_new(
+    store: &Store,
+    backends: &Backends,
+    app: Object,
+    description: &Description,
+) -> Result<String, Halt> {
+    let app = store.restore(app, &WriteOptions { dry_run: true, ..write_options() }).await?;
     // Without its record it is on the Disk of an earlier installation, and cannot be adopted.
-    let is_recorded = home.backends.instance_files.load_files(app.uid()).await?.is_some();
-    let is_at_home = home.backends.moves.find_placement(app.uid()).await?.place.disk().is_none();
+    let is_recorded = backends.instance_files.load_files(app.uid()).await?.is_some();
+    let is_at_home = backends.moves.find_placement(app.uid()).await?.place.disk().is_none();
     for path in description.paths(DataClass::State).into_iter().filter(|_| is_recorded || is_at_home) {
         // That State may be newer, and without an App no Snapshot could bring it back.
         if matches!(
-            home.backends.volumes.inspect(&DataDir { instance: app.uid().to_owned(), path }).await?,
+            backends.volumes.inspect(&DataDir { instance: app.uid().to_owned(), path }).await?,
             DataDirState::Present(_)
         ) {
             let Key { namespace, name, .. } = app.key();
             let command = format!("hearth configuration adopt app/{namespace}/{name}");
             return Err(text!(
-                AdoptKeptDataFirst,
-                "The app was removed, but its data was kept; recover the app with `{command}`, then restore it"
+                AdoptSurvivingAppFirst,
+                "The app's data is still on this machine, but the app is missing from the configuration database; recover the app \
+                 with `{command}`, then restore it"
             )
             .into());
         }

@@ -10,7 +10,7 @@ use hearth_kinds::backup::{ItemPhase, ItemStatus, Run, RunPhase};
 use hearth_kinds::machine::Connection;
 use hearth_kinds::{Backup, Machine, Restore, RestoreSpec};
 use hearth_meta::node::MAIN;
-use hearth_meta::text;
+use hearth_meta::{Text, text};
 
 use super::copy::is_copy;
 use crate::operations::backups::BackupContext;
@@ -38,10 +38,22 @@ pub(super) fn choose(
     let live = find_object(&home.store, &item.item);
     let node = &find_node(&home.store, restore, live.as_deref(), saved);
     home.assign_machine(item, node).map_err(|halt| match halt {
-        Halt::Failed(outage) if restore.spec.node.is_none() && !restore.spec.test => Halt::Failed(text!(RestoreWhenBack, "{outage}; restore again once it is back online. If the machine is permanently lost, run `hearth backup \
-             restore {item} --node {main}`", item = item.item, main = MAIN)),
+        Halt::Failed(outage) => unreachable(restore, &item.item, outage),
         other => other,
     })
+}
+
+/// The failure of an item whose machine is disconnected.
+pub(super) fn unreachable(restore: &Restore, item: &str, outage: Text) -> Halt {
+    if restore.spec.node.is_some() || restore.spec.test {
+        return Halt::Failed(outage);
+    }
+    Halt::Failed(text!(
+        RestoreWhenBack,
+        "{outage}; restore again once it is back online. If the machine is permanently lost, run `hearth backup \
+         restore {item} --node {main}`",
+        main = MAIN
+    ))
 }
 
 /// Returns the machine that the Restore names. The fallbacks, in order, are the machine of the existing object
@@ -56,7 +68,7 @@ pub(super) fn find_node(
     restore.spec.node.as_deref().or(live.map(Object::node)).or(former).unwrap_or(MAIN).to_owned()
 }
 
-fn has_machine(store: &Store, node: &str) -> bool {
+pub(super) fn has_machine(store: &Store, node: &str) -> bool {
     store.get(&Key::of::<Machine>("", node)).is_some()
 }
 

@@ -146,8 +146,6 @@ pub(super) async fn run(mut args: Restore, client: &Client, out: &Output) -> Out
         spec.snapshots = show_choice(&args, &spec, replaces_app, client, out).await?;
     }
     if args.dry_run {
-        out.add_fields(json!({ "spec": spec }));
-        restore_space::check(&spec, client, out).await?;
         return Ok(Exit::Done);
     }
     let outcome = start(("Restore", "restore-"), json!(spec), args.no_wait, client, out).await;
@@ -192,10 +190,13 @@ async fn show_choice(
         .first()
         .ok_or_else(|| Failure::new(Exit::Bug, "the server did not select a backup"))?
         .source;
-    let snapshots = choice.items.iter().map(|it| it.snapshot.clone()).collect();
+    let snapshots: Vec<String> = choice.items.iter().map(|it| it.snapshot.clone()).collect();
     out.add_fields(json!({ "backup": first.backup, "time": first.time, "choice": choice }));
     note_choice(&choice, out);
     if args.dry_run {
+        let spec = &RestoreSpec { snapshots: snapshots.clone(), ..spec.clone() };
+        out.add_fields(json!({ "spec": spec }));
+        restore_space::check(spec, client, out).await?;
         let effect = match spec.changed_files {
             _ if replaces_app => "its current data would be kept as a snapshot",
             ChangedFiles::Replace => "files changed since the backup would be overwritten",

@@ -15,6 +15,7 @@ use crate::output::Output;
 pub(super) async fn check(spec: &RestoreSpec, client: &Client, out: &Output) -> Result<(), Failure> {
     let spaces = match client.call(ShowRestoreSpace { body: spec.clone() }).await {
         Ok(spaces) => spaces.items,
+        Err(failure) if failure.exit == Exit::Rejected => return Err(failure),
         Err(failure) => {
             out.note(&format!("could not check the free space: {}", failure.message));
             return Ok(());

@@ -1,6 +1,7 @@
 /** Shows whether a restore fits on its disks. The restore makes its own check, so it never has to wait for this one. */
 
 import { useQuery } from '@tanstack/react-query';
+import { isStatus } from '../../api/errors';
 import type { Restore } from '../../api/resources';
 import { loadSpace } from '../../api/restores';
 import { t } from '../../texts/texts';
@@ -17,6 +18,7 @@ export function RestoreSpace({ spec }: { spec: Restore['spec'] }) {
     refetchOnWindowFocus: false,
     gcTime: 0,
   });
+  if (error && isStatus(error, 422)) return <Mark name="fault">{error.message}</Mark>;
   if (error) return <p className="small soft">{t.backups.restore.space.unknown(error.message)}</p>;
   if (!data) return <p className="small soft">{t.backups.restore.space.checking}</p>;
   return data.items

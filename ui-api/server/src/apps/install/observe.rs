@@ -74,8 +74,7 @@ pub(crate) struct Observed {
 /// An earlier installation whose data was kept.
 pub(crate) struct RemovedApp {
     pub(super) spec: AppSpec,
-    /// Of the App and its Volumes.
-    pub(crate) uids: Vec<(Key, String)>,
+    pub(crate) uid: String,
 }
 
 pub(super) struct TakenPort {
@@ -362,9 +361,7 @@ fn removed_app(instance: &Instance, source: &Source) -> Option<RemovedApp> {
     {
         return None;
     }
-    let volumes = record.children.iter().filter(|child| child.kind == "Volume");
-    let recorded = volumes.chain([&record.app]).map(|object| (object.key(), object.uid().to_owned()));
-    Some(RemovedApp { spec, uids: recorded.chain(instance.unrecorded_volumes()).collect() })
+    Some(RemovedApp { spec, uid: record.app.uid().to_owned() })
 }
 
 impl TakenPort {

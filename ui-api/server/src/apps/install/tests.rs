@@ -124,7 +124,7 @@ fn reports_all_wrong_answers() {
 fn never_replaces_lost_password_of_kept_data() {
     let spec = plan("immich", json!({}), |_| {}).app.spec;
     let removed = |observed: &mut Observed| {
-        observed.removed = Some(RemovedApp { spec: spec.clone(), uids: Vec::new() })
+        observed.removed = Some(RemovedApp { spec: spec.clone(), uid: String::new() })
     };
     assert_eq!(rejected_fields(&plan("immich", json!({}), removed)), ["answers.DB_PASSWORD"]);
     let entered = plan("immich", json!({ "answers": { "DB_PASSWORD": "hunter2" } }), removed);
@@ -271,7 +271,7 @@ fn kept_data_is_used_although_comments_differ() {
     for (image, expected) in [("a", vec![]), ("b", vec!["name"])] {
         let package = paste(&format!("services:\n  notes:\n    image: {image} # mine\n"));
         let spec = hearth_kinds::AppSpec { compose: Some(removed.to_owned()), ..Default::default() };
-        let removed = Some(RemovedApp { spec, uids: Vec::new() });
+        let removed = Some(RemovedApp { spec, uid: String::new() });
         let observed = Observed { removed, ..Observed::example(&package) };
         let plan = super::plan::plan(&package.into(), &Default::default(), &observed);
         assert_eq!(rejected_fields(&plan), expected);

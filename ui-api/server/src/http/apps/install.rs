@@ -1,9 +1,11 @@
 //! Plans and carries out the installation of an app, with the rights of the caller. See [`crate::apps::install`].
 
+use anyhow::Context;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use hearth_api::install::{Conflict, ConflictKind, InstallPlan, PlanRequest};
+use hearth_controllers::apps::app::KeptApp;
 use hearth_engine::controller::join_problems;
 use hearth_engine::{Object, WriteError};
 use hearth_kinds::App;
@@ -74,16 +76,27 @@ pub(super) async fn create(
     if let Some(moving) = moving {
         moving.save(&plan, access.store(), &access.write_options(false)).await.map_err(failed)?;
     }
+    let (store, app) = (access.store(), Object::from_typed(&plan.app));
     if let Some(removed) = &observed.removed {
-        // Data directories belong to the uids of the App and its Volumes.
-        access.store().reserve_uids(removed.uids.clone()).await.map_err(failed)?;
+        let node = plan.app.spec.node.as_deref().filter(|node| *node != ANY).unwrap_or(MAIN);
+        let kept = load_kept_app(&access, node, &removed.uid).await.map_err(|error| unavailable(&error))?;
+        kept.attach(store).await.map_err(failed)?;
+        kept.allow_declared_version(store).await.map_err(|error| unavailable(&error.into()))?;
+        store.reserve_uids(vec![(app.key(), removed.uid.clone())]).await.map_err(failed)?;
     }
-    access
-        .store()
-        .create(Object::from_typed(&plan.app), &access.write_options(false))
-        .await
-        .map_err(failed)?;
+    let created = store.create(app, &access.write_options(false)).await;
+    if let Some(removed) = observed.removed.as_ref().filter(|_| created.is_err()) {
+        // Otherwise any later App of this name would get the data unchecked.
+        store.release_uid(&removed.uid).await.map_err(failed)?;
+    }
+    created.map_err(failed)?;
     Ok((StatusCode::CREATED, Json(plan)))
+}
+
+async fn load_kept_app(access: &ServerAccess, node: &str, uid: &str) -> anyhow::Result<KeptApp> {
+    let backends = machine_backends::find_backends(access, node).map_err(anyhow::Error::msg)?;
+    let kept = KeptApp::load(&backends, node, uid).await.context("reading the data of the removed app")?;
+    kept.context("the data of the removed app was just deleted; start the installation again")
 }
 
 fn authorize(

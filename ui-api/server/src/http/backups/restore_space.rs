@@ -1,6 +1,7 @@
-//! Whether a restore would fit on its disks.
+//! Whether a restore would be accepted, and would fit on its disks.
 
 use axum::Json;
+use axum::http::StatusCode;
 use hearth_api::List;
 use hearth_api::backups::RestoreSpace;
 use hearth_backends::restore_space::{DiskName, RequiredSpace};
@@ -35,6 +36,12 @@ pub(super) async fn show(
     }
     let mut needs = Vec::new();
     for it in &chosen {
+        if matches!(item, Item::App { .. }) {
+            let refusal = target.check_restore(&*machines, &restore, (&it.item, &it.snapshot)).await;
+            if let Some(cause) = refusal.map_err(api_error)? {
+                return Err(ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "Invalid", cause));
+            }
+        }
         let spaces =
             target.measure_space(&*machines, &restore, (&it.item, &it.snapshot)).await.map_err(api_error)?;
         needs.push(Vec::from_iter(spaces.into_iter().map(describe)));

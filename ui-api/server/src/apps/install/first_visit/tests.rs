@@ -53,7 +53,7 @@ fn kept_data_opens_only_if_its_setup_was_confirmed() {
         for request in [json!({}), json!({ "access": { "who": "Household" } })] {
             let plan = plan("jellyfin", request, |observed| {
                 by_anna(observed);
-                observed.removed = Some(RemovedApp { spec: spec(&earlier), uids: Vec::new() });
+                observed.removed = Some(RemovedApp { spec: spec(&earlier), uid: String::new() });
             });
             assert_eq!(setup(&plan), *expected, "{earlier}");
         }
@@ -100,7 +100,7 @@ fn compose_file_is_held_only_when_it_starts_fresh() {
         (json!({}), Some(Value::Null), false),
         (json!({}), Some(pending), true),
     ] {
-        let removed = earlier.as_ref().map(|access| RemovedApp { spec: spec(access), uids: Vec::new() });
+        let removed = earlier.as_ref().map(|access| RemovedApp { spec: spec(access), uid: String::new() });
         let observed = Observed { removed, ..Observed::default() };
         let access = super::protect(None, &source, &serde_json::from_value(request).unwrap(), &observed);
         assert_eq!(access.is_some_and(|it| it.pending_setup().is_some()), is_held, "{earlier:?}");
