@@ -74,7 +74,8 @@ pub(super) trait Procedure: Send + Sync + 'static {
 /// Adapts a [`Procedure`] to the crash-safe [`Operation`] driver.
 pub(super) struct RunOperation<P> {
     procedure: P,
-
+    /// When this process began to work on runs.
+    started_at: Timestamp,
     /// When each run's current phase first failed, by the run's UID.
     failing_since: Mutex<BTreeMap<String, Timestamp>>,
 }
@@ -98,7 +99,8 @@ pub(super) enum RunStep {
 
 impl<P: Procedure> RunOperation<P> {
     pub(super) fn new(procedure: P) -> Self {
-        Self { procedure, failing_since: Mutex::default() }
+        let started_at = procedure.home().store.clock().now();
+        Self { procedure, started_at, failing_since: Mutex::default() }
     }
 
     async fn run_phase(
@@ -261,6 +263,9 @@ impl<P: Procedure> Operation for RunOperation<P> {
     }
 
     async fn observe(&self, desired: &Desired<P::Kind>) -> Result<RunObservation, Unavailable> {
+        // No app can stop while Hearth isn't running, so that time doesn't count toward a deadline either.
+        let steady_since = desired.counted_from(self.started_at);
+        let desired = &Desired { object: desired.object.clone(), steady_since, ..*desired };
         let run = load_run::<P>(desired);
         let mut wait = (!run.is_finished()).then(|| self.procedure.wait(desired, &run)).flatten();
         if wait.is_none() && run.phase == RunPhase::Pending {

@@ -1,5 +1,7 @@
 //! What goes wrong around a backup never makes it look good, and never harms the live data.
 
+use std::time::Duration;
+
 use hearth_backends::{BackendError, InstanceFiles};
 use hearth_controllers::apps::app::RECORD;
 use hearth_fake::Op;
@@ -17,6 +19,31 @@ use crate::updates::ledger::{self, NEW, OLD};
 
 pub(super) fn item(run: &Value, name: &str) -> Value {
     run["items"].as_array().unwrap().iter().find(|item| item["item"] == name).unwrap().clone()
+}
+
+#[test]
+fn backup_resumes_after_ten_hours_without_hearth() {
+    for has_power in [false, true] {
+        let mut simulation = home(Simulation::new(50));
+        simulation.apply(&backup("first"));
+        let is_stopping = |run: Value| {
+            run["items"].as_array().is_some_and(|items| items.iter().any(|it| it["phase"] == "Stopping"))
+        };
+        while !is_stopping(status(&simulation, "Backup", "/first")) {
+            assert!(status(&simulation, "Backup", "/first")["finishedAt"].is_null());
+            simulation.step();
+        }
+        if has_power {
+            simulation.crash();
+            simulation.advance_stopped(Duration::from_hours(10));
+            simulation.start();
+        } else {
+            simulation.power_off(Duration::from_hours(10));
+            simulation.power_on().unwrap();
+        }
+        succeed(&mut simulation, &backup("first"));
+        wait_until_ready(&mut simulation, "ledger");
+    }
 }
 
 #[test]
