@@ -34,6 +34,11 @@ test('a repository is connected, adopts objects, reports problems and is disconn
   await sheet.getByRole('button', { name: texts.form.submit, exact: true }).click();
   await expect(sheet.getByRole('alert')).toContainText('HTTPS or SSH');
   await sheet.getByLabel(texts.form.url).fill('git@git.example:me/homelab.git');
+  await sheet.getByText(texts.form.more).click();
+  await sheet.getByLabel(texts.form.interval).clear();
+  await sheet.getByRole('button', { name: texts.form.submit, exact: true }).click();
+  await expect(sheet.locator('input[type=number]:invalid')).toBeFocused();
+  await sheet.getByLabel(texts.form.interval).fill('300');
   await sheet.getByRole('button', { name: texts.form.submit, exact: true }).click();
   await expect(source.getByRole('status')).toHaveText(texts.inSync);
   await expect(source).toContainText('ssh-ed25519 ');

@@ -69,9 +69,13 @@ test('a relative uploads and downloads through links', async ({ browser, ownHome
   await button(page, t.links.attach).click();
   await expect(row).not.toContainText(defined(t.links.problems.Replaced));
   await row.getByRole('button', { name: t.links.editAction('Trip') }).click();
+  await expect(page.getByLabel(t.links.lifetime)).toHaveValue('unchanged');
   await page.getByLabel(t.links.lifetime).selectOption(t.links.forever);
   await button(page, t.links.save).click();
   await expect(row).toContainText(t.links.forever);
+  await row.getByRole('button', { name: t.links.editAction('Trip') }).click();
+  await expect(page.getByLabel(t.links.lifetime)).toHaveValue('forever');
+  await button(page, t.links.save).click();
   await row.getByRole('button', { name: t.links.copyAction('Trip') }).click();
   await expect(page.getByRole('dialog').locator('code')).toHaveText(forDownloads);
   await button(page, t.links.done).click();

@@ -8,7 +8,7 @@ import { t } from '../../texts/texts';
 import { Field } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
 import { Failure, Loading } from '../../ui/states';
-import { DEFAULT_LIFETIME, expiryOf, LinkLifetime } from './link-lifetime';
+import { currentLifetime, expiryOf, LinkLifetime } from './link-lifetime';
 import { LinkUrl } from './link-sheet';
 
 const texts = t.links;
@@ -32,11 +32,14 @@ export function CopySheet({ link, onClose }: DialogProps) {
 }
 
 export function ExpirySheet({ link, onClose }: DialogProps) {
-  const [lifetime, setLifetime] = useState(DEFAULT_LIFETIME);
-  const action = useAction(() => setLinkExpiry(link, expiryOf(lifetime)), onClose);
+  const current = currentLifetime(link.spec.expiresAt);
+  const [lifetime, setLifetime] = useState<string>(current);
+  const action = useAction(async () => {
+    if (lifetime !== current) await setLinkExpiry(link, expiryOf(lifetime));
+  }, onClose);
   return (
     <Sheet isOpen onClose={onClose} title={texts.editAction(titleOf(link))}>
-      <LinkLifetime value={lifetime} onChange={setLifetime} />
+      <LinkLifetime value={lifetime} expiresAt={link.spec.expiresAt} onChange={setLifetime} />
       <p className="small soft">{texts.editHint}</p>
       {action.error && <Failure title={texts.editFailed} error={action.error} />}
       <ConfirmButtons look="main" action={action} label={texts.save} onCancel={onClose} />

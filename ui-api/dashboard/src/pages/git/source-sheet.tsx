@@ -89,7 +89,9 @@ export function SourceSheet({ source, onClose }: { source?: GitSource; onClose: 
               <Field
                 name="interval"
                 label={texts.interval}
-                inputMode="numeric"
+                type="number"
+                required
+                onInvalid={({ currentTarget }) => currentTarget.closest('details')?.setAttribute('open', '')}
                 problem={problem('spec.intervalSeconds')}
                 defaultValue={spec?.intervalSeconds ?? 300}
               />
