@@ -111,3 +111,21 @@ fn failed_update_keeps_its_log_until_the_next_update() {
     expect_update(&mut simulation, 30, "Succeeded");
     assert_eq!(saved_log(&simulation), None);
 }
+
+#[test]
+fn canceled_or_skipped_update_keeps_its_log() {
+    for (seconds, phase) in [(3, "Starting"), (90, "RolledBack")] {
+        let mut simulation = installed(24, &notes(&unchecked(1)));
+        let mut broken = unchecked(2);
+        broken["command"] = json!(["sh", "-c", "echo migration failed; exit 1"]);
+        let mut app = notes(&broken);
+        simulation.apply(&app);
+        expect_update(&mut simulation, seconds, phase);
+        let revision = status(&simulation, "App", "notes")["update"]["fromRevision"].take();
+        app["metadata"]["annotations"] = json!({ hearth_meta::labels::ROLLBACK: revision });
+        simulation.apply(&app);
+        expect_update(&mut simulation, 90, "Succeeded");
+        assert!(saved_log(&simulation).unwrap().ends_with("migration failed\n"));
+        assert_eq!(status(&simulation, "App", "notes")["update"]["savedLogs"], json!(["web"]));
+    }
+}

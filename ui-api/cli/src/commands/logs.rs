@@ -50,7 +50,7 @@ pub(super) struct Logs {
     /// Show timestamps.
     #[arg(long)]
     timestamps: bool,
-    /// Show the logs that were saved when the app's last update failed and was rolled back.
+    /// Show the logs that were saved when the app's last update failed or was canceled.
     #[arg(long, conflicts_with = "follow")]
     failed_update: bool,
 }

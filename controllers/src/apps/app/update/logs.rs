@@ -1,11 +1,12 @@
-//! Saves the container logs of a failed app update, because the automatic rollback removes the containers that wrote
-//! them.
+//! Saves the container logs of a failed or canceled app update, because the rollback removes the containers that
+//! wrote them.
 //!
 //! The logs go into the journal, the file in the app's directory that tracks the update, so they are saved together
 //! with the decision to roll back. They may contain secrets and never appear in a status.
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::TryStreamExt;
@@ -17,7 +18,7 @@ use hearth_meta::{Text, Timestamp, labels};
 use serde::{Deserialize, Serialize};
 
 use super::journal::Journal;
-use super::machine::{Ending, Stage};
+use super::machine::{Cancellation, Ending, Stage};
 use crate::apps::app::AppController;
 use crate::apps::app::observe::{AppObservation, Files};
 
@@ -91,7 +92,7 @@ impl fmt::Debug for SavedLogs {
     }
 }
 
-/// Returns a service's log from the app's last update, if that update failed.
+/// Returns a service's log from the app's last update, if that update failed or was canceled.
 ///
 /// # Errors
 /// The journal in the app's instance files is damaged.
@@ -100,23 +101,35 @@ pub fn failed_update_log(files: &Files, service: &str) -> Result<Option<String>,
 }
 
 impl AppController {
-    /// Adds the logs to a journal that is about to record the failure of a new version.
+    /// Adds the logs to a journal that is about to record the failure or the cancellation of a new version.
     pub(in crate::apps::app) async fn save_failed_logs(&self, next: &mut Journal, observed: &AppObservation) {
-        let before = observed.updates.journal.transaction.as_ref().map(|transaction| transaction.stage);
-        let Some(transaction) = &mut next.transaction else { return };
-        let has_failed = matches!(before, Some(Stage::Migrating | Stage::Starting))
+        let journal = &observed.updates.journal;
+        let Some(before) = &journal.transaction else { return };
+        let since = before.started_at.0;
+        let Some(transaction) = &mut next.transaction else {
+            // Canceling a trial ends its transaction at once. Logs that the trial has saved are already in the journal.
+            let is_undone =
+                next.hold != journal.hold && next.hold.as_ref().is_some_and(|hold| hold.is_undone);
+            let copy = super::trial::running_containers(observed).filter(|_| before.stage == Stage::Trying);
+            if let Some(containers) = copy.filter(|_| is_undone && next.failed_logs.is_empty()) {
+                next.failed_logs = self.read_logs(containers, since).await;
+            }
+            return;
+        };
+        let is_reverted = matches!(before.stage, Stage::Migrating | Stage::Starting)
             && matches!(transaction.stage, Stage::Reverting | Stage::Reopening(Ending::RolledBack))
-            && transaction.cancellation.is_none();
-        let own = has_failed.then_some(observed.children.containers.as_slice());
-        let Some(containers) = own.or(super::trial::failed_containers(transaction, observed)) else { return };
-        let since = transaction.started_at.0;
-        let containers = containers.iter();
-        let logs = join_all(containers.map(|container| self.read_log(container, since))).await;
+            && transaction.cancellation != Some(Cancellation::Deleted);
+        let own = is_reverted.then_some(observed.children.containers.as_slice());
+        if let Some(containers) = own.or(super::trial::failed_containers(transaction, observed)) {
+            transaction.logs = self.read_logs(containers, since).await;
+        }
+    }
+
+    async fn read_logs(&self, containers: &[Arc<Container>], since: Timestamp) -> SavedLogs {
+        let logs = join_all(containers.iter().map(|container| self.read_log(container, since))).await;
         let logs = Vec::from_iter(logs.into_iter().flatten().filter(|(_, lines)| !lines.is_empty()));
         let share = MAX_BYTES / logs.len().max(1);
-        transaction.logs = SavedLogs(
-            logs.into_iter().map(|(service, lines)| (service, last_lines(&lines, since, share))).collect(),
-        );
+        SavedLogs(logs.into_iter().map(|(service, lines)| (service, last_lines(&lines, since, share))).collect())
     }
 
     /// An unreadable log becomes one line with the reason, because the rollback has to continue in any case.

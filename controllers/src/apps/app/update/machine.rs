@@ -148,8 +148,16 @@ pub(super) fn advance(
         Stage::Finished(Ending::Dropped) if before == Stage::Reverting => {
             journal.current = Some(transaction.to)
         }
+        // The rollback that follows must not show the logs of an earlier update.
+        Stage::Finished(Ending::Dropped) if transaction.cancellation == Some(Cancellation::Undone) => {
+            journal.failed_logs = transaction.logs;
+        }
         Stage::Finished(Ending::Dropped) => {}
         Stage::Finished(_) => {
+            // A rollback to the running version only cancels or skips an update, whose logs still explain it.
+            if transaction.is_rollback() && transaction.to.revision == transaction.from.revision {
+                transaction.logs = std::mem::take(&mut journal.failed_logs);
+            }
             journal.last = Some(report::finished(&transaction, now));
             journal.failed_logs = transaction.logs;
         }

@@ -352,8 +352,12 @@ pub(super) fn failed_containers<'a>(
 ) -> Option<&'a [Arc<Container>]> {
     let before = observed.updates.journal.transaction.as_ref()?;
     let has_failed = is_in_phase(before, TrialPhase::NewVersion) && is_in_phase(next, TrialPhase::OldVersion);
-    let copy = observed.updates.trial.current.as_ref().filter(|_| has_failed)?;
-    Some(copy.children.containers.as_slice())
+    running_containers(observed).filter(|_| has_failed)
+}
+
+/// Returns the Containers of the copy that is being tried.
+pub(super) fn running_containers(observed: &AppObservation) -> Option<&[Arc<Container>]> {
+    Some(observed.updates.trial.current.as_ref()?.children.containers.as_slice())
 }
 
 fn wait(activity: Text, until: Timestamp, observed: &AppObservation) -> Work {

@@ -37,7 +37,7 @@ export const remedies: Translation['remedies'] = {
   updateLogs: {
     view: 'Update-Logs anzeigen',
     title: 'Logs des fehlgeschlagenen Updates',
-    hint: 'Die letzten Zeilen jedes Dienstes vor dem Rollback. Sie bleiben bis zum nächsten Update oder Rollback erhalten.',
+    hint: 'Die letzten Zeilen jedes Dienstes vor dem Rollback. Sie bleiben bis zum nächsten Update erhalten.',
   },
   approvalPassword: {
     own: 'Beim Zurücksetzen deines Anmeldepassworts bleibt dein Genehmigungspasswort unverändert. Gib dein bisheriges Passwort ein oder lege mit diesem Befehl auf dem Server ein neues Genehmigungspasswort fest:',

@@ -36,7 +36,7 @@ export const remedies = {
   updateLogs: {
     view: 'View update logs',
     title: 'Logs of the failed update',
-    hint: 'The last lines that each service logged before the rollback. They’re kept until the next update or rollback.',
+    hint: 'The last lines that each service logged before the rollback. They’re kept until the next update.',
   },
   approvalPassword: {
     own: 'Resetting your sign-in password doesn’t change your approval password. Enter your previous password, or set a new approval password by running this command on the server:',

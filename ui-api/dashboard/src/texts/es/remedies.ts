@@ -37,7 +37,7 @@ export const remedies: Translation['remedies'] = {
   updateLogs: {
     view: 'Ver registros de la actualización',
     title: 'Registros de la actualización fallida',
-    hint: 'Las últimas líneas de cada servicio antes de la reversión. Se conservan hasta la próxima actualización o reversión.',
+    hint: 'Las últimas líneas de cada servicio antes de la reversión. Se conservan hasta la próxima actualización.',
   },
   approvalPassword: {
     own: 'Restablecer tu contraseña de inicio de sesión no cambia tu contraseña de aprobación. Introduce tu contraseña anterior o define una nueva contraseña de aprobación con este comando en el servidor:',

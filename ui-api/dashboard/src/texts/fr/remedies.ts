@@ -37,7 +37,7 @@ export const remedies: Translation['remedies'] = {
   updateLogs: {
     view: 'Voir les journaux de la mise à jour',
     title: 'Journaux de la mise à jour échouée',
-    hint: 'Les dernières lignes de chaque service avant le retour arrière. Elles sont conservées jusqu’à la prochaine mise à jour ou au prochain retour arrière.',
+    hint: 'Les dernières lignes de chaque service avant le retour arrière. Elles sont conservées jusqu’à la prochaine mise à jour.',
   },
   approvalPassword: {
     own: 'Réinitialiser votre mot de passe de connexion ne change pas votre mot de passe d’approbation. Saisissez votre ancien mot de passe, ou définissez un nouveau mot de passe d’approbation avec cette commande sur le serveur :',
