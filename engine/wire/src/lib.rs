@@ -61,4 +61,4 @@ pub use error::ApiError;
 pub use multi_watch::multi_watch;
 pub use router::router;
 pub use views::{View, ViewSource};
-pub use write::{record_own_write, warning_header};
+pub use write::{parse_warning_header, record_own_write, warning_header};

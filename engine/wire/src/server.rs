@@ -66,6 +66,12 @@ impl ApiServer {
         }
     }
 
+    /// Serves another store with the same kinds, such as a copy for a dry run.
+    #[must_use]
+    pub fn with_store(self, store: Store) -> Self {
+        Self { authorizer: Authorizer::new(store, ()), ..self }
+    }
+
     /// Accepts YAML bodies, and responds with YAML to clients that request it.
     #[must_use]
     pub fn with_yaml(self, yaml: YamlFormat) -> Self {

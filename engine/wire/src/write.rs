@@ -186,6 +186,12 @@ pub fn warning_header(warning: &str) -> String {
     format!("299 - \"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))
 }
 
+/// Returns the text of a header that [`warning_header`] has written.
+pub fn parse_warning_header(value: &[u8]) -> Option<String> {
+    let text = std::str::from_utf8(value).ok()?.strip_prefix("299 - \"")?.strip_suffix('"')?;
+    Some(text.replace("\\\"", "\"").replace("\\\\", "\\"))
+}
+
 /// Kind, name and namespace of an object cannot change.
 fn check_identity(value: Value, old: &Object) -> Result<Value, WriteError> {
     let identity = [

@@ -44,7 +44,7 @@ mod status;
 mod trial;
 mod updates;
 
-pub(crate) use address::check_additional_hostname;
+pub(crate) use address::{check_additional_hostname, check_conflicts};
 pub use availability::{Availability, AvailabilityReason, AvailabilityState};
 pub use candidates::{RequestedBuilds, UpdateCandidate};
 pub use data::{AppData, DataClass};
@@ -295,6 +295,7 @@ impl Kind for App {
             .or_else(|| crate::placement::check_app(new, old, list))
             .or_else(|| gates::check_app(new, old, list))
             .or_else(|| reach::check_annotations(new))
+            .or_else(|| check_conflicts(new, old, list))
     });
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {

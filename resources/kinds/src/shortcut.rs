@@ -15,7 +15,7 @@ use url::{Host, Position, Url};
 
 use crate::Settings;
 use crate::access::{Access, keep_access};
-use crate::app::{check_additional_hostname, slug_claim};
+use crate::app::{check_additional_hostname, check_conflicts, slug_claim};
 use crate::fields::check_unique;
 use crate::kind::{Kind, Placement, Rights};
 use crate::route::{Device, OwnAddresses};
@@ -150,7 +150,7 @@ fn parse_device(url: &Url) -> Result<Device, Text> {
 impl Kind for Shortcut {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Server;
-    const GATE: Option<Gate> = Some(check_device);
+    const GATE: Option<Gate> = Some(|new, old, list| check_device(new, old, list).or_else(|| check_conflicts(new, old, list)));
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
         let name = new.metadata.name.as_deref().and_then(|name| check_chosen_name(name).err());

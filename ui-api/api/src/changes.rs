@@ -1,7 +1,7 @@
 //! Changes of objects: those that the audit log has recorded, and those that a write would make.
 
 use hearth_meta::text::field;
-use hearth_meta::{FieldDiff, ObjectRef, Text};
+use hearth_meta::{FieldDiff, ObjectRef, Problem, Text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -65,6 +65,38 @@ pub struct Preview {
     /// Why some effects could not be computed. Clients must not present unknown effects as no effects.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub effects_unknown: Option<String>,
+}
+
+/// `POST /hearth/v1/dry-run`
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct DryRunRequest {
+    pub writes: Vec<PlannedWrite>,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct PlannedWrite {
+    /// Whether the object is created. Otherwise, it replaces the stored object.
+    pub is_new: bool,
+    pub object: Value,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+pub struct DryRunReport {
+    /// One result for each write, in an order in which the writes succeed. Rejected writes come last.
+    pub results: Vec<DryRunResult>,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct DryRunResult {
+    /// The position of the write in the request.
+    pub index: usize,
+    pub is_changed: bool,
+    /// Why the write is rejected; empty if it succeeds.
+    pub problems: Vec<Problem>,
+    pub warnings: Vec<String>,
 }
 
 #[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]

@@ -133,15 +133,6 @@ impl Manifests {
         Self::check(loaded.map_err(|error| read_failure(Path::new(name), &error))?, namespace, Purpose::Apply)
     }
 
-    /// Whether these files also declare the namespace or the machine of an object.
-    pub(super) fn declare_place_of(&self, manifest: &Manifest) -> bool {
-        self.items.iter().any(|item| match item.target.kind.kind {
-            "Namespace" => manifest.target.namespace.as_ref() == Some(&item.target.name),
-            "Machine" => manifest.value["spec"]["node"] == item.target.name,
-            _ => false,
-        })
-    }
-
     /// Prints likely mistakes as warnings, or fails with them if `is_strict`. `other_users` exist besides those in the
     /// files; if they are unknown, usernames are not checked.
     pub(super) fn lint(

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use hearth_api::update::Requests;
-use hearth_meta::Summary;
 use hearth_meta::labels::RESTART_REQUESTED_AT;
+use hearth_meta::{Reason, ReasonClass, Summary};
 use hearth_patience::Stopwatch;
 use progress::ProgressDisplay;
 use status_text::status_of;
@@ -97,9 +97,26 @@ impl Goal {
         match summary {
             _ if reached => Some(WaitResult::Reached),
             Summary::Failed | Summary::NeedsYou => Some(WaitResult::Unhealthy(summary)),
+            _ if *self == Self::Summary(Summary::Ready) && needs_user(object, summary) => {
+                Some(WaitResult::Unhealthy(summary))
+            }
             _ => None,
         }
     }
+}
+
+/// Whether an object that hasn't failed still can't become Ready by itself. For example, an app whose change was refused
+/// keeps running its last version, and so is only Degraded.
+fn needs_user(object: &ApiObject, summary: Summary) -> bool {
+    let status = status_of(object);
+    let awaits_decision = status.update.and_then(|update| update.trial?.awaits_decision_since).is_some();
+    let is_blocked = object.common().reason.is_some_and(|reason| match reason.class() {
+        // A mirror is degraded while it is being rebuilt.
+        ReasonClass::NeedsInput => reason != Reason::MirrorDegraded,
+        // The server would retry a misspelled tag forever.
+        class => class == ReasonClass::Permanent || reason == Reason::ImagePullFailed,
+    });
+    summary == Summary::Paused || summary == Summary::Degraded && is_blocked || awaits_decision
 }
 
 /// Whether the services of an app have yet to stop for a restart.
@@ -301,6 +318,28 @@ mod tests {
         );
         assert_eq!(goal("condition=Healthy=False").evaluate(Some(&object(1, 1, "Degraded"))), None);
         assert_eq!(goal("ready").evaluate(Some(&object(1, 1, "Waiting"))), None);
+    }
+
+    #[test]
+    fn refused_or_undecided_change_ends_wait() {
+        let trial = json!({ "id": "a", "phase": "Passed", "awaitsDecisionSince": "2026-01-01T00:00:00Z" });
+        let update = json!({
+            "phase": "Trying", "trigger": "Manual", "fromRevision": "a", "startedAt": "2026-01-01T00:00:00Z", "trial": trial,
+        });
+        for (summary, reason, update, has_ended) in [
+            ("Degraded", "InvalidSpec", json!(null), true),
+            ("Degraded", "DataMissing", json!(null), true),
+            ("Degraded", "ImagePullFailed", json!(null), true),
+            ("Paused", "Paused", json!(null), true),
+            ("Progressing", "Applying", update, true),
+            ("Progressing", "ImagePullFailed", json!(null), false),
+            ("Degraded", "BackendUnavailable", json!(null), false),
+        ] {
+            let status = json!({ "observedGeneration": 1, "summary": summary, "reason": reason, "update": update });
+            let app = json!({ "kind": "App", "metadata": { "generation": 1 }, "status": status });
+            let result = Goal::Summary(Summary::Ready).evaluate(Some(&app.into()));
+            assert_eq!(matches!(result, Some(WaitResult::Unhealthy(_))), has_ended, "{summary} {reason}");
+        }
     }
 
     #[test]

@@ -5,11 +5,13 @@
 //! personal app belongs to one user, and may have a slug such as `photos--anna`.
 
 use hearth_meta::name::{check_dns_label, check_host_name, check_slug};
-use hearth_meta::{Claim, Problem};
+use hearth_meta::resource::ListObjects;
+use hearth_meta::{Claim, Problem, Text, text};
 use serde_json::Value;
 
 use super::{AppSpec, slug_claim};
 use crate::fields::check_unique;
+use crate::permissions::{Protocol, port_claim, rules as grants};
 
 impl AppSpec {
     /// Returns the hostname in the app's URL, such as `photos.local`, once its slug is chosen.
@@ -52,6 +54,42 @@ pub(super) fn validate(spec: &AppSpec) -> Vec<Problem> {
     problems
 }
 
+/// Refuses a new hostname or host port that another App or Shortcut declares. The store would notice the conflict only
+/// when their Routes are created. A conflict that is already stored must not block other changes.
+pub(crate) fn check_conflicts(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<Text> {
+    let has = |claims: &[Claim], claim: &Claim| claims.iter().any(|it| (it.space, &it.name) == (claim.space, &claim.name));
+    let (mut added, known) = (declared_addresses(new), old.map(declared_addresses).unwrap_or_default());
+    added.retain(|claim| !has(&known, claim));
+    added.first()?;
+    let own = &new["metadata"];
+    let mut others = ["App", "Shortcut"].into_iter().flat_map(list).filter(|other| {
+        other["metadata"]["uid"] != own["uid"] && other["metadata"]["deletionTimestamp"].is_null()
+    });
+    others.find_map(|other| {
+        let theirs = declared_addresses(&other);
+        let Claim { field, name, .. } = added.iter().find(|claim| has(&theirs, claim))?;
+        // The caller may not be allowed to see another namespace.
+        if other["metadata"]["namespace"] != own["namespace"] {
+            return Some(text!(AddressUsedElsewhere, "{field}: {name} is already used; choose another"));
+        }
+        let holder = format!("{}/{}", other["kind"].as_str()?.to_lowercase(), other["metadata"]["name"].as_str()?);
+        Some(text!(AddressUsedByObject, "{field}: {name} is already used by {holder}; choose another"))
+    })
+}
+
+fn declared_addresses(object: &Value) -> Vec<Claim> {
+    let spec = &object["spec"];
+    let pages = spec["pages"].as_array().into_iter().flatten().map(|page| (page, ["spec.pages"; 2]));
+    let mut claims = grants::claims(object);
+    for (page, [field, port_field]) in [(spec, ["spec.hostNames", "spec.webPort"])].into_iter().chain(pages) {
+        let names = page["hostNames"].as_array().into_iter().flatten().filter_map(Value::as_str);
+        claims.extend(names.map(|name| Claim { space: "host", name: name.to_owned(), field }));
+        let port = page["webPort"].as_u64().and_then(|port| u16::try_from(port).ok());
+        claims.extend(port.map(|port| port_claim(port, Protocol::Tcp, port_field)));
+    }
+    claims
+}
+
 /// Checks a hostname that a user has added besides the `.local` name.
 pub(crate) fn check_additional_hostname(host: &str) -> Result<(), String> {
     if host.rsplit('.').next() == Some("local") {
@@ -73,7 +111,28 @@ pub(crate) fn check_additional_hostname(host: &str) -> Result<(), String> {
 mod tests {
     use serde_json::json;
 
-    use super::validate;
+    use super::{check_conflicts, validate};
+
+    #[test]
+    fn only_a_new_address_conflicts_with_another_app() {
+        let app = |name: &str, spec| json!({ "kind": "App", "metadata": { "name": name, "uid": name }, "spec": spec });
+        let page = json!({ "name": "sync", "hostNames": ["sync.lan"], "webPort": 8384 });
+        let other = app("other", json!({ "hostNames": ["a.lan"], "webPort": 8080, "pages": [page] }));
+        let list = |_: &str| vec![other.clone()];
+        let grant = |protocol| json!({ "name": "a", "containerPort": 80, "hostPort": 8080, "protocol": protocol });
+        for (spec, is_refused) in [
+            (json!({ "hostNames": ["b.lan"], "webPort": 8081 }), false),
+            (json!({ "hostNames": ["b.lan", "sync.lan"] }), true),
+            (json!({ "webPort": 8384 }), true),
+            (json!({ "pages": [{ "hostNames": ["a.lan"] }] }), true),
+            (json!({ "permissions": { "ports": [grant(json!(super::Protocol::Tcp))] } }), true),
+            (json!({ "permissions": { "ports": [grant(json!(super::Protocol::Udp))] } }), false),
+        ] {
+            let new = app("new", spec);
+            assert_eq!(check_conflicts(&new, None, &list).is_some(), is_refused, "{new}");
+            assert_eq!(check_conflicts(&new, Some(&new), &list), None);
+        }
+    }
 
     #[test]
     fn rejects_reserved_or_invalid_local_and_host_names() {

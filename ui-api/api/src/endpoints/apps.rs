@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::changes::{DriftOutcome, DriftRequest, Preview};
+use crate::changes::{DriftOutcome, DriftRequest, DryRunReport, DryRunRequest, Preview};
 use crate::drift::{DriftQuery, DriftReport};
 use crate::endpoint::endpoints;
 use crate::export::ExportEvent;
@@ -52,7 +52,7 @@ endpoints! {
     ShowHealthOutput(namespace, name): GET "/hearth/v1/namespaces/{namespace}/containers/{name}/health"
         { access: Permission("get containers/log"), returns: HealthOutput }
 
-    /// Returns a service's log from the app's last update, if that update failed. `status.update.savedLogs` lists the services.
+    /// Returns a service's log from the app's last update, if it failed or was canceled. `status.update.savedLogs` lists the services.
     ReadFailedUpdateLog(namespace, name, service):
         GET "/hearth/v1/namespaces/{namespace}/apps/{name}/failed-update/{service}/logs"
         { access: Permission("get containers/log"), query: LogParameters, returns: PlainText }
@@ -64,6 +64,10 @@ endpoints! {
     /// Fails with the same errors as the write would.
     PreviewChange: POST "/hearth/v1/diff"
         { access: Permission("get, create and patch the object"), body: Value, returns: Preview }
+
+    /// Checks several writes together, including their conflicts with each other, without changing anything.
+    DryRunWrites: POST "/hearth/v1/dry-run"
+        { access: Permission("create or update each object"), body: DryRunRequest, returns: DryRunReport }
 
     /// Lists the drift that the caller may see, formatted for display, with what reverting or keeping it would do.
     ListDrift: GET "/hearth/v1/drift" { access: AllRoles, query: DriftQuery, returns: List<DriftReport> }

@@ -1,14 +1,16 @@
 //! `hearth apply`: creates or updates the objects that files declare.
 //!
-//! A server-side dry run of all objects comes first, so an invalid object prevents every write. An existing object gets
-//! the spec of the file; labels and annotations are merged. Concurrent changes of other clients are not overwritten.
+//! A server-side dry run of all objects together comes first, so an invalid object or a conflict prevents every write.
+//! An existing object gets the spec of the file; labels and annotations are merged. Concurrent changes of other clients
+//! are not overwritten.
 
 use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
+use hearth_api::changes::{DryRunRequest, DryRunResult, PlannedWrite};
+use hearth_api::endpoints::apps::DryRunWrites;
 use hearth_kinds::App;
-use hearth_meta::Problem;
 use http::Method;
 use serde_json::Value;
 
@@ -28,7 +30,7 @@ const MAX_ATTEMPTS: usize = 10;
 
 /// Create or update resources from manifest files.
 ///
-/// All resources are validated first. If any of them is invalid, nothing is changed.
+/// All resources are validated first. If any of them is invalid or conflicts with another, nothing is changed.
 #[derive(Debug, Args)]
 #[command(
     after_help = "Examples:\n  hearth apply -f photos.yaml --wait\n  hearth apply -R -f home/ --dry-run\n  cat app.yaml | hearth apply -f -"
@@ -46,7 +48,7 @@ pub(super) struct Apply {
 
 #[derive(Debug, Args)]
 pub(super) struct ApplyOptions {
-    /// Wait until everything is Ready or has failed (up to 5 minutes, or --timeout).
+    /// Wait until everything is Ready, has failed or needs your action (up to 5 minutes, or --timeout).
     #[arg(long)]
     wait: bool,
     /// Validate and show what would happen, without changing anything.
@@ -87,19 +89,25 @@ pub(super) async fn apply_manifests(
     client: &Client,
     out: &Output,
 ) -> Outcome {
-    let results = dry_run_all(manifests, client).await?;
+    let stored = find_all(manifests, client).await?;
+    check_not_terminating(manifests, &stored)?;
+    let results = dry_run_all(manifests, &stored, client).await?;
+    results.iter().flat_map(|result| &result.warnings).for_each(|warning| client.print_warning(warning));
+    let ordered = Vec::from_iter(results.iter().filter_map(|result| manifests.items.get(result.index)));
     if options.dry_run {
-        let exit = options.exit_for(results.iter().any(|result| *result != ApplyResult::Unchanged));
-        manifests
-            .items
-            .iter()
-            .zip(results)
-            .for_each(|(manifest, result)| print_result(manifest, result, true, out));
-        return Ok(exit);
+        for (manifest, result) in ordered.into_iter().zip(&results) {
+            let result = match stored.get(result.index) {
+                Some(Some(_)) if result.is_changed => ApplyResult::Changed,
+                Some(Some(_)) => ApplyResult::Unchanged,
+                _ => ApplyResult::Created,
+            };
+            print_result(manifest, result, true, out);
+        }
+        return Ok(options.exit_for(results.iter().any(|result| result.is_changed)));
     }
     let (mut applied, mut apps, mut is_changed) = (Vec::new(), Vec::new(), false);
     let mut writable = WritableFolders::default();
-    for manifest in &manifests.items {
+    for manifest in ordered {
         match apply_manifest(manifest, precondition, client).await {
             Ok((result, before, object)) => {
                 print_result(manifest, result, false, out);
@@ -160,33 +168,44 @@ impl ApplyOptions {
     }
 }
 
-/// Sends every object as a dry run and returns all problems at once.
-async fn dry_run_all(manifests: &Manifests, client: &Client) -> Result<Vec<ApplyResult>, Failure> {
-    let (mut results, mut problems) = (Vec::new(), Vec::new());
+/// Reads the stored object of each manifest.
+pub(super) async fn find_all(manifests: &Manifests, client: &Client) -> Result<Vec<Option<ApiObject>>, Failure> {
+    let mut stored = Vec::new();
     for manifest in &manifests.items {
-        let before = client.find(&manifest.target).await?;
-        if before.as_ref().is_some_and(|object| object.is_terminating()) {
-            let target = &manifest.target;
-            let next = format!("wait for it with `hearth wait {target} --for=deleted`, then apply again");
-            return Err(Failure::new(Exit::Conflict, format!("{target} is being deleted")).hint(next));
-        }
-        match create_or_update(manifest, before.as_ref(), client, true).await {
-            Ok((result, _)) => results.push(result),
-            // The server rejects it only because its namespace or machine is created by the same files.
-            Err(ClientError::Api(_)) if manifests.declare_place_of(manifest) => {
-                results.push(ApplyResult::Created)
-            }
-            Err(ClientError::Api(api_error)) if !api_error.problems.is_empty() => {
-                problems.extend(api_error.problems.into_iter().map(|problem| manifest.locate(problem)));
-            }
-            Err(ClientError::Api(api_error)) if api_error.code == 400 || api_error.code == 422 => {
-                problems.push(manifest.locate(Problem::new("metadata.name", api_error.message)));
-            }
-            // Only its status changed between reading and writing; the actual write is retried in this case.
-            Err(ClientError::Api(api_error)) if api_error.code == 409 => results.push(ApplyResult::Changed),
-            Err(error) => return Err(error.into()),
-        }
+        stored.push(client.find(&manifest.target).await?);
     }
+    Ok(stored)
+}
+
+fn check_not_terminating(manifests: &Manifests, stored: &[Option<ApiObject>]) -> Result<(), Failure> {
+    let mut all = manifests.items.iter().zip(stored);
+    let found = all.find(|(_, object)| object.as_ref().is_some_and(|object| object.is_terminating()));
+    let Some((Manifest { target, .. }, _)) = found else { return Ok(()) };
+    let next = format!("wait for it with `hearth wait {target} --for=deleted`, then apply again");
+    Err(Failure::new(Exit::Conflict, format!("{target} is being deleted")).hint(next))
+}
+
+/// Lets the server check all objects together. Returns the results in the order in which to write the objects, or all
+/// problems at once.
+pub(super) async fn dry_run_all(
+    manifests: &Manifests,
+    stored: &[Option<ApiObject>],
+    client: &Client,
+) -> Result<Vec<DryRunResult>, Failure> {
+    let writes = manifests.items.iter().zip(stored).map(|(manifest, before)| {
+        let mut object = desired_object(manifest, before.as_ref());
+        if manifest.target.kind.has_status {
+            object.as_object_mut().map(|fields| fields.remove("status"));
+        }
+        PlannedWrite { is_new: before.is_none(), object }
+    });
+    let request = DryRunWrites { body: DryRunRequest { writes: writes.collect() } };
+    let results = client.with_minimum_timeout(DEFAULT_TIMEOUT).call(request).await?.results;
+    let located = results.iter().filter_map(|result| {
+        let manifest = manifests.items.get(result.index)?;
+        Some(result.problems.iter().map(move |problem| manifest.locate(problem.clone())))
+    });
+    let problems = Vec::from_iter(located.flatten());
     if problems.is_empty() { Ok(results) } else { Err(manifests.rejection(problems, "nothing was changed")) }
 }
 
@@ -206,7 +225,7 @@ async fn apply_manifest(
         if *generation.get_or_insert(now) != now {
             break;
         }
-        match create_or_update(manifest, before.as_ref(), client, false).await {
+        match create_or_update(manifest, before.as_ref(), client).await {
             Err(ClientError::Api(ApiError { code: 409, .. })) => {}
             written => {
                 let (result, object) = written?;
@@ -223,29 +242,29 @@ async fn create_or_update(
     manifest: &Manifest,
     before: Option<&ApiObject>,
     client: &Client,
-    dry_run: bool,
 ) -> Result<(ApplyResult, Value), ClientError> {
     let target = &manifest.target;
-    let query = if dry_run {
-        "?fieldManager=hearth&fieldValidation=Strict&dryRun=All"
-    } else {
-        "?fieldManager=hearth&fieldValidation=Strict"
-    };
+    let (query, desired) = ("?fieldManager=hearth&fieldValidation=Strict", desired_object(manifest, before));
     let Some(before) = before else {
         let path = format!("{}{query}", collection(&target.kind, target.namespace.as_deref()));
-        let created = client.send(Method::POST, &path, JSON, &manifest.value).await?;
+        let created = client.send(Method::POST, &path, JSON, &desired).await?;
         return Ok((ApplyResult::Created, created));
     };
-    let mut desired = merge_manifest(&before.json, &manifest.value);
-    (target.kind.keep_omitted)(&mut desired, &before.json);
+    let after = client.send(Method::PUT, &format!("{}{query}", target.path()), JSON, &desired).await?;
+    let is_unchanged = resource_version(&before.json) == resource_version(&after);
+    let result = if is_unchanged { ApplyResult::Unchanged } else { ApplyResult::Changed };
+    Ok((result, after))
+}
+
+/// Returns the object to write for a manifest.
+pub(super) fn desired_object(manifest: &Manifest, before: Option<&ApiObject>) -> Value {
+    let Some(before) = before else { return manifest.value.clone() };
+    let (kind, mut desired) = (&manifest.target.kind, merge_manifest(&before.json, &manifest.value));
+    (kind.keep_omitted)(&mut desired, &before.json);
     // Omitting a default value would change `managedFields`, and so count as a change.
     let mut with_defaults = desired.clone();
-    target.kind.set_defaults(&mut with_defaults, Some(&before.json));
-    let desired = if with_defaults == before.json { with_defaults } else { desired };
-    let after = client.send(Method::PUT, &format!("{}{query}", target.path()), JSON, &desired).await?;
-    let result =
-        if is_unchanged(&before.json, &after) { ApplyResult::Unchanged } else { ApplyResult::Changed };
-    Ok((result, after))
+    kind.set_defaults(&mut with_defaults, Some(&before.json));
+    if with_defaults == before.json { with_defaults } else { desired }
 }
 
 /// The existing object with the spec of the file, and with the labels and annotations of both.
@@ -272,24 +291,6 @@ fn merge_manifest(before: &Value, file: &Value) -> Value {
     desired
 }
 
-/// Whether a write changed nothing. A dry run never changes the `resourceVersion`, so the contents are compared as well.
-fn is_unchanged(before: &Value, after: &Value) -> bool {
-    let without_server_fields = |object: &Value| {
-        let mut object = object.clone();
-        if let Some(fields) = object.as_object_mut() {
-            fields.remove("status");
-        }
-        if let Some(metadata) = object["metadata"].as_object_mut() {
-            metadata.retain(|field, _| {
-                !["resourceVersion", "generation", "managedFields"].contains(&field.as_str())
-            });
-        }
-        object
-    };
-    resource_version(before) == resource_version(after)
-        && without_server_fields(before) == without_server_fields(after)
-}
-
 fn print_result(manifest: &Manifest, result: ApplyResult, dry_run: bool, out: &Output) {
     let (tone, word) = match result {
         ApplyResult::Created => (Style::Success, "created"),
@@ -310,6 +311,7 @@ async fn report_on_apps(written: &[(&Target, ApiObject)], client: &Client) -> Re
         let warnings = as_kind::<App>(&app).and_then(|app| app.status).into_iter().flat_map(|it| it.warnings);
         warnings.for_each(|warning| client.print_warning(&format!("{target}: {warning}")));
         result = result.and(follow::check_not_failed(target, before, &app, client));
+        result = result.and(follow::check_not_waiting(target, before, &app));
     }
     result
 }
@@ -318,7 +320,7 @@ async fn report_on_apps(written: &[(&Target, ApiObject)], client: &Client) -> Re
 mod tests {
     use serde_json::json;
 
-    use super::{is_unchanged, merge_manifest};
+    use super::merge_manifest;
 
     #[test]
     fn replaces_spec_and_merges_labels() {
@@ -341,11 +343,5 @@ mod tests {
             (&desired["metadata"]["resourceVersion"], &desired["metadata"]["finalizers"]),
             (&json!("7"), &json!(["f"]))
         );
-    }
-
-    #[test]
-    fn ignores_changes_of_status() {
-        let at = |summary: &str| json!({ "metadata": { "resourceVersion": "7" }, "spec": {}, "status": { "summary": summary } });
-        assert!(is_unchanged(&at("Ready"), &at("Failed")));
     }
 }

@@ -6,12 +6,13 @@ use std::path::PathBuf;
 use clap::Args;
 use hearth_api::changes::Preview;
 use hearth_api::endpoints::apps::PreviewChange;
+use hearth_api::object_diff;
 use hearth_charts::yaml;
 use serde_json::{Value, json};
 
 use super::describe::{differences, differences_title, section, summary_line};
 use super::get::DocumentFormat;
-use super::{deviations, drift};
+use super::{apply, deviations, drift};
 use crate::client::{ApiError, Client, ClientError, split_differences};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::manifest::{Manifests, Purpose, ReadOptions};
@@ -205,21 +206,26 @@ async fn diff_live(
 }
 
 async fn preview_all(manifests: &Manifests, client: &Client) -> Result<Vec<Change>, Failure> {
-    let (mut changes, mut problems) = (Vec::new(), Vec::new());
-    for manifest in &manifests.items {
+    let stored = apply::find_all(manifests, client).await?;
+    apply::dry_run_all(manifests, &stored, client).await?;
+    let mut changes = Vec::new();
+    for (manifest, before) in manifests.items.iter().zip(&stored) {
         match preview_change(&manifest.target, &manifest.value, client).await {
             Ok(change) => changes.push(change),
-            Err(ClientError::Api(_)) if manifests.declare_place_of(manifest) => {
-                let (target, exists) = (manifest.target.clone(), false);
-                changes.push(Change { target, exists, differences: Vec::new(), effects: Vec::new() });
-            }
-            Err(ClientError::Api(api_error)) if !api_error.problems.is_empty() => {
-                problems.extend(api_error.problems.into_iter().map(|problem| manifest.locate(problem)));
+            // The object is valid only together with the others, which may create its namespace or free its port.
+            Err(ClientError::Api(ApiError { code: 422, .. })) => {
+                let (target, mut after) = (manifest.target.clone(), apply::desired_object(manifest, before.as_ref()));
+                let differences = before.as_ref().map(|before| {
+                    target.kind.set_defaults(&mut after, Some(&before.json));
+                    object_diff::diff(&before.json, &after, &target.kind)
+                });
+                let differences = differences.iter().flatten().map(|difference| json!(difference)).collect();
+                changes.push(Change { target, exists: before.is_some(), differences, effects: Vec::new() });
             }
             Err(error) => return Err(error.into()),
         }
     }
-    if problems.is_empty() { Ok(changes) } else { Err(manifests.rejection(problems, "nothing was changed")) }
+    Ok(changes)
 }
 
 /// Asks the server what writing an object would change.

@@ -238,3 +238,12 @@ pub(crate) fn check_not_failed(
     let hint = status_text::next_step(target, &update, client.now()).unwrap_or_default();
     Err(Failure::new(Exit::Unhealthy, format!("{target}: {outcome}. {cause}")).hint(hint))
 }
+
+/// Fails if a change between two states of an App has to wait for the version that is on hold.
+pub(crate) fn check_not_waiting(target: &Target, before: &ApiObject, after: &ApiObject) -> Result<(), Failure> {
+    let known = status_of(before).held_version;
+    let waiting = status_of(after).held_version.and_then(|held| held.describe_waiting(known.as_ref()));
+    let Some(waiting) = waiting else { return Ok(()) };
+    let hint = format!("install that version with `hearth upgrade {}`", status_text::argument(target));
+    Err(Failure::new(Exit::Unhealthy, format!("{target}: {waiting}")).hint(hint))
+}

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use hearth_cli::exit::Exit;
 use hearth_engine::Key;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::test_server::TestServer;
 
@@ -57,6 +57,60 @@ async fn apply_writes_nothing_if_one_object_is_invalid() {
         output.stderr
     );
     assert!(server.store.get(&Key::new("Secret", "household", "photos")).is_none());
+}
+
+fn document(kind: &str, name: &str, spec: &Value) -> String {
+    let object = json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": { "name": name }, "spec": spec });
+    format!("---\n{object}\n")
+}
+
+fn app(name: &str, spec: &Value) -> String {
+    let mut spec = spec.clone();
+    spec["compose"] = "services: { web: { image: x } }".into();
+    document("App", name, &spec)
+}
+
+fn granted(port: u16) -> Value {
+    json!({ "permissions": { "ports": [{ "name": "ssh", "hostPort": port, "containerPort": 22 }] } })
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn conflict_between_documents_changes_nothing() {
+    let server = TestServer::start().await;
+    let both = |spec: Value| app("a", &spec) + &app("b", &spec);
+    let nas = json!({ "url": "http://192.168.77.5", "slug": "nas", "hostNames": ["a.home.arpa"] });
+    let channel = |number| {
+        document("NotificationChannel", &format!("c{number}"), &json!({ "webhook": { "urlSecret": "hook" } }))
+    };
+    for (documents, problem) in [
+        (both(granted(2222)), "2222 is taken"),
+        (both(json!({ "slug": "same" })), "is already used by App household/a"),
+        (both(json!({ "hostNames": ["a.home.arpa"] })), "a.home.arpa is already used by app/a"),
+        (both(json!({ "webPort": 8096 })), "is already used by app/a"),
+        (app("a", &json!({ "webPort": 2222 })) + &app("b", &granted(2222)), "is already used by app/a"),
+        (app("a", &json!({ "hostNames": ["a.home.arpa"] })) + &document("Shortcut", "nas", &nas), "by app/a"),
+        ((0..11).map(channel).collect(), "at most 10 notification channels"),
+    ] {
+        let file = server.file("home.yaml", &format!("{SECRET}{documents}"));
+        for command in [&["apply", "--dry-run"][..], &["diff"], &["apply"]] {
+            let output = server.run(&[command, &["-f", file.as_str()]].concat()).await;
+            assert!(output.exit == Exit::Rejected && output.stderr.contains(problem), "{problem}: {output:?}");
+            assert!(server.store.get(&Key::new("Secret", "household", "photos")).is_none());
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn port_moves_to_an_earlier_document() {
+    let server = TestServer::start().await;
+    let file = server.file("home.yaml", &(app("a", &json!({})) + &app("b", &granted(2222))));
+    assert_eq!(server.run(&["apply", "-f", &file]).await.exit, Exit::Done);
+    server.file("home.yaml", &(app("a", &granted(2222)) + &app("b", &json!({}))));
+    let output = server.run(&["diff", "-f", &file]).await;
+    assert!(output.exit == Exit::Differs && output.stdout.contains("~ app/a"), "{output:?}");
+    let output = server.run(&["apply", "-f", &file, "--dry-run"]).await;
+    assert_eq!(output.stdout, "app/b changed (dry run)\napp/a changed (dry run)\n", "{output:?}");
+    assert_eq!(server.run(&["apply", "-f", &file]).await.stdout, "app/b changed\napp/a changed\n");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,6 +1,7 @@
 //! Endpoints that install, update and inspect apps.
 
 use axum::Router;
+use axum::extract::DefaultBodyLimit;
 use hearth_api::endpoints::{apps, kubernetes};
 
 use super::machine_engines;
@@ -12,6 +13,7 @@ mod app_updates;
 pub(super) mod approvals;
 mod diff;
 mod drift;
+mod dry_run;
 mod exec;
 mod export;
 pub(super) mod inside_app;
@@ -24,6 +26,9 @@ mod update_logs;
 
 pub(super) fn routes() -> Router<ServerAuthorizer> {
     Router::new()
+        .endpoint::<apps::DryRunWrites, _>(dry_run::run)
+        // A layer applies only to the routes before it.
+        .layer(DefaultBodyLimit::max(dry_run::MAX_BODY_BYTES))
         .endpoint::<apps::PlanInstall, _>(install::preview)
         .endpoint::<apps::InstallApp, _>(install::create)
         .endpoint::<apps::ListOriginals, _>(originals::list)

@@ -63,7 +63,7 @@ pub(super) fn router(
         .merge(held_requests)
         .merge(visits);
     let endpoints = Router::new()
-        .merge(apps::routes())
+        .merge(apps::routes().layer(Extension(api.clone())))
         .merge(backups::routes())
         .merge(diagnose::routes())
         .merge(kubernetes_views::routes())

@@ -208,6 +208,10 @@ fn own_tries(kind: &Kind, namespace: &str, name: &str, whole: &Value) -> Vec<Try
     tries.push(one(Method::GET, format!("/hearth/v1/usage/apps?namespace={namespace}&name={name}")));
     tries.push(one(Method::GET, format!("/hearth/v1/time-machine-size?namespace={namespace}&folder={name}")));
     tries.push(with(Method::POST, "/hearth/v1/diff".into(), JSON, whole));
+    for is_new in [true, false] {
+        let writes = json!({ "writes": [{ "isNew": is_new, "object": whole }] });
+        tries.push(with(Method::POST, "/hearth/v1/dry-run".into(), JSON, &writes));
+    }
     tries.push(one(Method::GET, format!("/hearth/v1/namespaces/{namespace}/containers/{name}/logs?tail=1")));
     tries.push(one(Method::GET, format!("/hearth/v1/namespaces/{namespace}/containers/{name}/health")));
     tries.push(one(

@@ -33,7 +33,10 @@ pub(super) async fn observe(
 ) -> anyhow::Result<Availability> {
     // An app that was just installed may not have its Route yet.
     let mut apps = store.list(&Query::of::<App>()).items.into_iter();
-    let other = apps.find(|app| app.spec_of::<App>().is_some_and(|spec| spec.web_port == Some(port.into())));
+    let declares_port = |spec: &AppSpec| {
+        spec.web_port == Some(port.into()) || spec.pages.iter().any(|page| page.web_port == Some(port))
+    };
+    let other = apps.find(|app| app.spec_of::<App>().is_some_and(declares_port));
     if let Some(holder) = other.or_else(|| store.holder(&port_claim_on(MAIN, port, Protocol::Tcp, ""))) {
         return Ok(Availability::UsedBy(Text::verbatim(holder.name())));
     }
