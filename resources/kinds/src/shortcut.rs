@@ -150,7 +150,8 @@ fn parse_device(url: &Url) -> Result<Device, Text> {
 impl Kind for Shortcut {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Server;
-    const GATE: Option<Gate> = Some(|new, old, list| check_device(new, old, list).or_else(|| check_conflicts(new, old, list)));
+    const GATE: Option<Gate> =
+        Some(|new, old, list| check_device(new, old, list).or_else(|| check_conflicts(new, old, list)));
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
         let name = new.metadata.name.as_deref().and_then(|name| check_chosen_name(name).err());

@@ -12,6 +12,7 @@ use crate::simulation::Simulation;
 
 mod displaced;
 mod edge_cases;
+mod held_edits;
 mod interruptions;
 pub(crate) mod ledger;
 mod trials;

@@ -335,7 +335,8 @@ mod tests {
             ("Progressing", "ImagePullFailed", json!(null), false),
             ("Degraded", "BackendUnavailable", json!(null), false),
         ] {
-            let status = json!({ "observedGeneration": 1, "summary": summary, "reason": reason, "update": update });
+            let status =
+                json!({ "observedGeneration": 1, "summary": summary, "reason": reason, "update": update });
             let app = json!({ "kind": "App", "metadata": { "generation": 1 }, "status": status });
             let result = Goal::Summary(Summary::Ready).evaluate(Some(&app.into()));
             assert_eq!(matches!(result, Some(WaitResult::Unhealthy(_))), has_ended, "{summary} {reason}");

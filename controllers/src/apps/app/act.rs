@@ -55,7 +55,7 @@ impl AppController {
             AppStep::CheckSpace { paths } => self.check_space(paths, desired).await,
             AppStep::CompareBaseSystems(images) => self.compare_base_systems(images, desired.uid()).await,
             // These steps only appear in a preview, and change nothing.
-            AppStep::Refuse(_) | AppStep::ChangeData(_) => Ok(()),
+            AppStep::Refuse(_) | AppStep::ChangeData(_) | AppStep::Defer(_) => Ok(()),
             AppStep::RecordDeletion => self.record_deletion(desired).await,
             AppStep::Rename { local_name } => self.rename(desired, local_name.clone()).await,
             AppStep::RequestRestart { .. } => self.request_restart(desired).await,

@@ -310,6 +310,7 @@ pub(super) fn preview(desired: &Desired<App>, observed: &AppObservation) -> Vec<
     steps.extend(update_route(&rendering, observed));
     steps.extend(super::exposure::plan(desired, children));
     steps.extend(describe_effects(&rendering, observed).map(AppStep::ChangeData));
+    steps.extend(update::held_version::describe_new_waits(&desired.object, observed).map(AppStep::Defer));
     steps
 }
 

@@ -64,6 +64,8 @@ pub enum AppStep {
     Refuse(Text),
     /// Changes nothing. A preview uses it to report data that the app would no longer have.
     ChangeData(Text),
+    /// Changes nothing. A preview uses it to report changes that wait for the version on hold.
+    Defer(Text),
 }
 
 pub(super) fn delete(kind: &str, metadata: &ObjectMeta) -> AppStep {
@@ -111,6 +113,7 @@ impl Step for AppStep {
             Self::Delete { kind, name, .. } => text!(DeleteObject, "Delete {kind} {name}"),
             Self::RemoveFiles => text!(DeleteAppFiles, "Delete the app's files"),
             Self::Move(work) => crate::storage::moves::describe(work).0,
+            Self::Defer(waiting) => waiting.clone(),
             Self::ChangeData(effects) => {
                 text!(AppDataAffected, "The change affects the app's data: {effects}")
             }
@@ -210,7 +213,7 @@ impl Step for AppStep {
                 (reason, message)
             }
             Self::Refuse(_) => ("Refused", self.description()),
-            Self::ChangeData(_) => ("Applied", self.description()),
+            Self::ChangeData(_) | Self::Defer(_) => ("Applied", self.description()),
         }
     }
 }

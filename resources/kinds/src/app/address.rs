@@ -57,7 +57,9 @@ pub(super) fn validate(spec: &AppSpec) -> Vec<Problem> {
 /// Refuses a new hostname or host port that another App or Shortcut declares. The store would notice the conflict only
 /// when their Routes are created. A conflict that is already stored must not block other changes.
 pub(crate) fn check_conflicts(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<Text> {
-    let has = |claims: &[Claim], claim: &Claim| claims.iter().any(|it| (it.space, &it.name) == (claim.space, &claim.name));
+    let has = |claims: &[Claim], claim: &Claim| {
+        claims.iter().any(|it| (it.space, &it.name) == (claim.space, &claim.name))
+    };
     let (mut added, known) = (declared_addresses(new), old.map(declared_addresses).unwrap_or_default());
     added.retain(|claim| !has(&known, claim));
     added.first()?;
@@ -72,7 +74,8 @@ pub(crate) fn check_conflicts(new: &Value, old: Option<&Value>, list: ListObject
         if other["metadata"]["namespace"] != own["namespace"] {
             return Some(text!(AddressUsedElsewhere, "{field}: {name} is already used; choose another"));
         }
-        let holder = format!("{}/{}", other["kind"].as_str()?.to_lowercase(), other["metadata"]["name"].as_str()?);
+        let holder =
+            format!("{}/{}", other["kind"].as_str()?.to_lowercase(), other["metadata"]["name"].as_str()?);
         Some(text!(AddressUsedByObject, "{field}: {name} is already used by {holder}; choose another"))
     })
 }
@@ -119,7 +122,8 @@ mod tests {
         let page = json!({ "name": "sync", "hostNames": ["sync.lan"], "webPort": 8384 });
         let other = app("other", json!({ "hostNames": ["a.lan"], "webPort": 8080, "pages": [page] }));
         let list = |_: &str| vec![other.clone()];
-        let grant = |protocol| json!({ "name": "a", "containerPort": 80, "hostPort": 8080, "protocol": protocol });
+        let grant =
+            |protocol| json!({ "name": "a", "containerPort": 80, "hostPort": 8080, "protocol": protocol });
         for (spec, is_refused) in [
             (json!({ "hostNames": ["b.lan"], "webPort": 8081 }), false),
             (json!({ "hostNames": ["b.lan", "sync.lan"] }), true),

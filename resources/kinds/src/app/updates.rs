@@ -1,7 +1,9 @@
 //! Defines an App's update settings, and the status of its available and running updates.
 
+use std::collections::BTreeMap;
+
 use hearth_meta::text::field;
-use hearth_meta::{Problem, SignedDuration, Text, Time};
+use hearth_meta::{Problem, SignedDuration, Text, Time, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -172,6 +174,28 @@ pub struct HeldVersion {
     /// The Snapshot whose rollback leads to the declared version, if the app was updated from that version.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rollback_to: Option<String>,
+    /// The image that each service runs instead of its declared image.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub running_images: BTreeMap<String, String>,
+    /// The fields of the spec and the compose file that take effect only with the declared version, because they were
+    /// changed together with it or don't fit the running version. Lists at most 50.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub waiting_changes: Vec<String>,
+}
+
+impl HeldVersion {
+    /// Names the changes that wait, except for those that already waited in `before`.
+    pub fn describe_waiting(&self, before: Option<&Self>) -> Option<Text> {
+        let is_new = |field: &&String| before.is_none_or(|before| !before.waiting_changes.contains(field));
+        let fields =
+            Vec::from_iter(self.waiting_changes.iter().filter(is_new).map(String::as_str)).join(", ");
+        (!fields.is_empty()).then(|| {
+            text!(
+                ChangesAwaitHeldVersion,
+                "These changes wait until the version on hold is installed: {fields}"
+            )
+        })
+    }
 }
 
 /// An update or a rollback.
@@ -235,7 +259,7 @@ pub struct UpdateStatus {
     /// Known risks of this update.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hazards: Vec<UpdateHazard>,
-    /// The services whose logs were saved before the failed version was rolled back.
+    /// The services whose logs were saved before a failed or canceled update was rolled back.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub saved_logs: Vec<String>,
     /// Problems that did not affect the result, such as a service that was killed because it did not stop in time.

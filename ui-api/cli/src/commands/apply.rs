@@ -169,7 +169,10 @@ impl ApplyOptions {
 }
 
 /// Reads the stored object of each manifest.
-pub(super) async fn find_all(manifests: &Manifests, client: &Client) -> Result<Vec<Option<ApiObject>>, Failure> {
+pub(super) async fn find_all(
+    manifests: &Manifests,
+    client: &Client,
+) -> Result<Vec<Option<ApiObject>>, Failure> {
     let mut stored = Vec::new();
     for manifest in &manifests.items {
         stored.push(client.find(&manifest.target).await?);

@@ -82,7 +82,8 @@ fn describe_app(object: &ApiObject) -> Vec<String> {
     });
     let held = held.map(|update| format!("An update is on hold: {}", status_text::outcome(update)));
     let stopped = status.stopped_for.as_ref().map(|operation| format!("The app is stopped for {operation}"));
-    describe_version(object).into_iter().chain(held).chain(stopped).collect()
+    let waiting = status.held_version.as_ref().and_then(|held| held.describe_waiting(None)).map(String::from);
+    describe_version(object).into_iter().chain(held).chain(waiting).chain(stopped).collect()
 }
 
 /// Names the declared and the running version, and the way from one to the other.

@@ -214,7 +214,8 @@ async fn preview_all(manifests: &Manifests, client: &Client) -> Result<Vec<Chang
             Ok(change) => changes.push(change),
             // The object is valid only together with the others, which may create its namespace or free its port.
             Err(ClientError::Api(ApiError { code: 422, .. })) => {
-                let (target, mut after) = (manifest.target.clone(), apply::desired_object(manifest, before.as_ref()));
+                let (target, mut after) =
+                    (manifest.target.clone(), apply::desired_object(manifest, before.as_ref()));
                 let differences = before.as_ref().map(|before| {
                     target.kind.set_defaults(&mut after, Some(&before.json));
                     object_diff::diff(&before.json, &after, &target.kind)

@@ -240,7 +240,11 @@ pub(crate) fn check_not_failed(
 }
 
 /// Fails if a change between two states of an App has to wait for the version that is on hold.
-pub(crate) fn check_not_waiting(target: &Target, before: &ApiObject, after: &ApiObject) -> Result<(), Failure> {
+pub(crate) fn check_not_waiting(
+    target: &Target,
+    before: &ApiObject,
+    after: &ApiObject,
+) -> Result<(), Failure> {
     let known = status_of(before).held_version;
     let waiting = status_of(after).held_version.and_then(|held| held.describe_waiting(known.as_ref()));
     let Some(waiting) = waiting else { return Ok(()) };

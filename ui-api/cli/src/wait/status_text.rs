@@ -148,7 +148,10 @@ pub(crate) fn news(target: &Target, app: &ApiObject) -> Option<String> {
     let (status, name) = (status_of(app), argument(target));
     let failed = status.update.as_ref().filter(|it| it.held && it.trigger != UpdateTrigger::Rollback);
     let failed = failed.map(|update| format!("{target}: {}; see `hearth why {name}`", outcome(update)));
-    failed.or_else(|| {
+    let waiting = status.held_version.as_ref().and_then(|held| held.describe_waiting(None));
+    let waiting =
+        waiting.map(|_| format!("{target}: changes wait for the version on hold; see `hearth why {name}`"));
+    failed.or(waiting).or_else(|| {
         Some(format!("{target}: {} is available; see `hearth upgrade {name}`", available(&status)?))
     })
 }

@@ -60,7 +60,8 @@ async fn apply_writes_nothing_if_one_object_is_invalid() {
 }
 
 fn document(kind: &str, name: &str, spec: &Value) -> String {
-    let object = json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": { "name": name }, "spec": spec });
+    let object =
+        json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": { "name": name }, "spec": spec });
     format!("---\n{object}\n")
 }
 
@@ -94,7 +95,10 @@ async fn conflict_between_documents_changes_nothing() {
         let file = server.file("home.yaml", &format!("{SECRET}{documents}"));
         for command in [&["apply", "--dry-run"][..], &["diff"], &["apply"]] {
             let output = server.run(&[command, &["-f", file.as_str()]].concat()).await;
-            assert!(output.exit == Exit::Rejected && output.stderr.contains(problem), "{problem}: {output:?}");
+            assert!(
+                output.exit == Exit::Rejected && output.stderr.contains(problem),
+                "{problem}: {output:?}"
+            );
             assert!(server.store.get(&Key::new("Secret", "household", "photos")).is_none());
         }
     }

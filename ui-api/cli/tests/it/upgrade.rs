@@ -53,6 +53,27 @@ fn upgrade_to(server: &FullServer, image: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn wait_ends_with_reason_if_change_does_not_apply() {
+    let server = with_app(IMAGE).await;
+    let apply = async |compose: &str, exit: Exit, part: &str| {
+        let output = server.apply(&manifest(compose, 120), &["--wait", "--timeout", "60s"]).await;
+        assert!(output.exit == exit && output.stderr.contains(part), "{output:?}");
+    };
+    let moved = |compose: &str| compose.replace("./db:", "./other:");
+    apply(&moved(&compose(IMAGE)), Exit::Unhealthy, "accept-data-change").await;
+    let new = compose("example/notes:2");
+    apply(&new, Exit::Done, "").await;
+    expect(&server, "rollback notes --yes", Exit::Done, &[]).await;
+    let edited = new.replace("environment: [", "environment: [TITLE=new, ");
+    apply(&edited, Exit::Done, "is on hold").await;
+    expect(&server, "get container/notes-web -o yaml", Exit::Done, &["TITLE"]).await;
+    apply(&moved(&edited), Exit::Unhealthy, "is installed: services.web.volumes").await;
+    expect(&server, "pause app/notes", Exit::Done, &[]).await;
+    apply(&edited, Exit::Unhealthy, "Paused").await;
+    server.running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn finds_new_build_and_never_hides_failed_check() {
     let server = with_app(IMAGE).await;
     expect(&server, "rollback notes", Exit::Rejected, &["never been updated"]).await;

@@ -4,12 +4,17 @@
 //! The report names both versions and, if the declared one is older, the Snapshot to roll back to. The journal is the
 //! file that records the app's versions, and a Revision is the object for one of them.
 
+use hearth_kinds::App;
 use hearth_kinds::app::HeldVersion;
+use hearth_meta::Text;
 
 use super::data::snapshot_for_rollback;
 use super::version::Version;
 use crate::apps::app::observe::AppObservation;
 use crate::support::typed::ResourceExt;
+
+/// Limits the size of the status.
+const MAX_WAITING_CHANGES: usize = 50;
 
 /// Returns the report, or `None` if no version is held or an update is in progress.
 pub(super) fn find(observed: &AppObservation) -> Option<HeldVersion> {
@@ -26,7 +31,35 @@ pub(super) fn find(observed: &AppObservation) -> Option<HeldVersion> {
         package.or_else(|| reference(version, service?).cloned()).unwrap_or_else(|| "-".to_owned())
     };
     let rollback_to = find_snapshot(observed, declared, current);
-    Some(HeldVersion { declared: name(declared), running: name(current), rollback_to })
+    let running_image = |service: &String| Some((service.clone(), reference(current, service)?.clone()));
+    Some(HeldVersion {
+        declared: name(declared),
+        running: name(current),
+        rollback_to,
+        running_images: declared.images.keys().filter(is_changed).filter_map(running_image).collect(),
+        waiting_changes: find_waiting_changes(observed, declared, current).unwrap_or_default(),
+    })
+}
+
+fn find_waiting_changes(
+    observed: &AppObservation,
+    declared: &Version,
+    current: &Version,
+) -> Option<Vec<String>> {
+    let (sources, hold) = (&observed.updates.sources, observed.updates.journal.hold.as_ref()?);
+    let [in_spec, mut in_files] = sources.compare(&declared.source, &current.source)?;
+    if declared.has_other_package(current) {
+        // A package's files are part of its version, except for what was edited during the hold.
+        let [_, edited] = sources.compare(&declared.source, &hold.version.source).unwrap_or_default();
+        in_files.retain(|path| edited.contains(path));
+    }
+    Some(in_spec.into_iter().chain(in_files).take(MAX_WAITING_CHANGES).collect())
+}
+
+/// Describes, for a preview, the changes that would wait and that the status doesn't list yet.
+pub(in crate::apps::app) fn describe_new_waits(app: &App, observed: &AppObservation) -> Option<Text> {
+    let known = app.status.as_ref().and_then(|status| status.held_version.as_ref());
+    find(observed).filter(|_| observed.updates.journal.open_requests(app).is_empty())?.describe_waiting(known)
 }
 
 fn reference<'a>(version: &'a Version, service: &str) -> Option<&'a String> {

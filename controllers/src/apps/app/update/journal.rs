@@ -51,7 +51,7 @@ pub struct Journal {
     pub(in crate::apps::app) hold: Option<Hold>,
     /// The result of the last finished update or rollback.
     pub(in crate::apps::app) last: Option<UpdateStatus>,
-    /// The logs of the update in `last`, if it failed.
+    /// The logs of the update in `last` if it failed, or of the update that `last` has canceled or skipped.
     #[serde(skip_serializing_if = "SavedLogs::is_empty")]
     pub(in crate::apps::app) failed_logs: SavedLogs,
     pub(in crate::apps::app) image_update: Option<ImageUpdate>,
@@ -227,7 +227,8 @@ impl Journal {
         }
         let in_transaction = self.transaction.iter().flat_map(|it| [&it.from, &it.to, &it.declared]);
         let versions = self.current.iter().chain(self.revisions.values()).chain(in_transaction);
-        let held = self.hold.iter().flat_map(|hold| &hold.source);
+        let held =
+            self.hold.iter().filter_map(|hold| Some([hold.source.as_ref()?, &hold.version.source])).flatten();
         sources.copy(versions.flat_map(Version::sources).chain(held).collect(), files);
         files.insert(JOURNAL_FILE.to_owned(), serde_json::json!(self).to_string().into_bytes());
     }
@@ -284,10 +285,11 @@ impl Journal {
         self.transaction.as_ref().is_some_and(|it| it.stage == Stage::Starting && !it.is_rollback())
     }
 
-    /// Adjusts the hold to an edit of the spec.
-    pub(super) fn follow_edit(&mut self, declared: &Version, sources: &mut Sources) {
-        let (Some(hold), Some(current)) = (&mut self.hold, &mut self.current) else { return };
-        let Some(held) = hold.source.as_ref().filter(|held| **held != declared.source) else { return };
+    /// Adjusts the hold to an edit of the spec. Returns the source from before the edit if the hold remains, so that the
+    /// edit has to be applied to the running version.
+    pub(super) fn follow_edit(&mut self, declared: &Version) -> Option<String> {
+        let (hold, current) = (self.hold.as_mut()?, self.current.as_ref()?);
+        hold.source.as_ref().filter(|held| **held != declared.source)?;
         let is_held_release = !declared.is_other_release(&hold.version);
         if !declared.is_other_release(current) {
             // The spec names the release that runs. Newer digests of its tags stay held.
@@ -298,11 +300,9 @@ impl Journal {
         } else if is_held_release && hold.is_undone {
             // A changed setting is no reason to reinstall a version that a user has rolled back. It may fix a version
             // that failed, though.
-            if let Some(edited) = sources.repeat_edit((held, &declared.source), &current.source) {
-                current.source = edited;
-            }
-            hold.source = Some(declared.source.clone());
+            return hold.source.replace(declared.source.clone());
         }
+        None
     }
 }
 

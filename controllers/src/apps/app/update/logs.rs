@@ -110,9 +110,9 @@ impl AppController {
             // Canceling a trial ends its transaction at once. Logs that the trial has saved are already in the journal.
             let is_undone =
                 next.hold != journal.hold && next.hold.as_ref().is_some_and(|hold| hold.is_undone);
-            let copy = super::trial::running_containers(observed).filter(|_| before.stage == Stage::Trying);
-            if let Some(containers) = copy.filter(|_| is_undone && next.failed_logs.is_empty()) {
-                next.failed_logs = self.read_logs(containers, since).await;
+            let copy = observed.updates.trial.current.as_ref().filter(|_| before.stage == Stage::Trying);
+            if let Some(copy) = copy.filter(|_| is_undone && next.failed_logs.is_empty()) {
+                next.failed_logs = self.read_logs(&copy.children.containers, since).await;
             }
             return;
         };
@@ -129,7 +129,9 @@ impl AppController {
         let logs = join_all(containers.iter().map(|container| self.read_log(container, since))).await;
         let logs = Vec::from_iter(logs.into_iter().flatten().filter(|(_, lines)| !lines.is_empty()));
         let share = MAX_BYTES / logs.len().max(1);
-        SavedLogs(logs.into_iter().map(|(service, lines)| (service, last_lines(&lines, since, share))).collect())
+        SavedLogs(
+            logs.into_iter().map(|(service, lines)| (service, last_lines(&lines, since, share))).collect(),
+        )
     }
 
     /// An unreadable log becomes one line with the reason, because the rollback has to continue in any case.

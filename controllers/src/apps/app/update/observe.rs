@@ -125,9 +125,13 @@ impl AppController {
         if observed.updates.journal.current.is_none() {
             self.begin_journal(desired, saved, observed);
         }
+        let edited = keep_declared(observed);
         self.choose_source(desired, observed);
         let admit = |version: &Version| self.admit_kept(desired, observed, version);
         observed.updates.baseline = Baseline::load(&self.store, desired, observed, admit);
+        if let Some(before) = edited {
+            self.apply_held_edit(&before, desired, observed);
+        }
         self.hold_back_data_change(desired, observed);
         crate::apps::app::repair::observe(observed);
         observed.updates.closed_services = closed_services(observed);
@@ -172,16 +176,6 @@ impl AppController {
     fn choose_source(&self, desired: &Desired<App>, observed: &mut AppObservation) {
         let UpdateObservation { journal, sources, declared, target, fallback, problem, .. } =
             &mut observed.updates;
-        if let Some(source) = &mut observed.source {
-            source.version = sources.keep(source, &observed.files);
-            source.version.mounts_directories = journal.current.as_ref().is_none_or(|current| {
-                current.mounts_directories
-                    || !sources.have_same_files(&current.source, &source.version.source)
-            });
-            if journal.transaction.is_none() {
-                journal.follow_edit(&source.version, sources);
-            }
-        }
         let Some(current) = &journal.current else { return };
         *declared = observed.source.take();
         let mut admit = |version: &Version| {
@@ -234,6 +228,17 @@ impl AppController {
         self.hash_mounted_files(&mut source, &files);
         Some(source)
     }
+}
+
+/// Keeps the declared source. If it was edited while it is on hold, returns the source from before the edit.
+fn keep_declared(observed: &mut AppObservation) -> Option<String> {
+    let UpdateObservation { journal, sources, .. } = &mut observed.updates;
+    let source = observed.source.as_mut()?;
+    source.version = sources.keep(source, &observed.files);
+    source.version.mounts_directories = journal.current.as_ref().is_none_or(|current| {
+        current.mounts_directories || !sources.have_same_files(&current.source, &source.version.source)
+    });
+    if journal.transaction.is_some() { None } else { journal.follow_edit(&source.version) }
 }
 
 /// Keeps the version that is applied for a later rollback. Outside a transaction it becomes the current one.

@@ -62,6 +62,7 @@ fn add_data(status: &mut AppStatus, observed: &AppObservation) {
             DeclaredVersionHeld,
             "The configured version is on hold, and an earlier version is running"
         ));
+        status.warnings.extend(status.held_version.as_ref().and_then(|held| held.describe_waiting(None)));
     } else if journal.current.is_some() {
         let unknown =
             rendering.app().spec.data.iter().filter(|data| !paths.contains(volume_path(&data.path)));

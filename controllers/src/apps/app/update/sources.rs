@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use hearth_charts::package::{PACKAGE_FILE, PackageFile};
 use hearth_charts::text::decode_lossy;
+use hearth_charts::yaml;
 use hearth_engine::controller::{Desired, content_hash, join_problems};
 use hearth_kinds::app::{AppData, AppValue, PackageSource, Permissions, SourceFile};
 use hearth_kinds::fields::Limits;
@@ -18,8 +19,10 @@ use hearth_meta::database::DatabaseRequest;
 use hearth_meta::labels::PACKAGE_VERSION;
 use hearth_meta::{Text, text};
 use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
 
 use super::data::declared_classes;
+use super::merge::{Field, differences};
 use super::version::{ServiceImage, Version};
 use crate::apps::app::AppSettings;
 use crate::apps::app::admission::{admit_app, inline_files};
@@ -48,6 +51,18 @@ struct KeptSource {
     /// The app's additional web UIs, without their hostnames and host ports.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pages: Vec<AppPage>,
+}
+
+impl KeptSource {
+    /// Returns the source as JSON, with its compose file parsed.
+    fn to_tree(&self) -> Value {
+        let mut tree = serde_json::json!(self);
+        let documents = self.compose.as_deref().and_then(|text| yaml::parse_documents("", text).ok());
+        if let Some([document]) = documents.as_deref() {
+            tree["compose"] = document.value.clone();
+        }
+        tree
+    }
 }
 
 /// The kept files' contents, by hash.
@@ -182,23 +197,55 @@ impl Sources {
         Ok((Source { version: version.clone(), is_kept: true, ..source }, files))
     }
 
-    /// Applies the edit from source `before` to source `after` (values, pages and limits) to the source `id`. Returns
-    /// the ID of the result.
-    pub(super) fn repeat_edit(&mut self, (before, after): (&str, &str), id: &str) -> Option<String> {
-        let (before, after, mut kept) = (self.find(before)?, self.find(after)?, self.find(id)?);
-        let value =
-            |source: &KeptSource, name: &str| source.values.iter().find(|it| it.name == name).cloned();
-        let is_edited = |it: &AppValue| value(&before, &it.name) != value(&after, &it.name);
-        kept.values.retain(|it| !is_edited(it));
-        kept.values.extend(after.values.iter().filter(|it| is_edited(it)).cloned());
-        for page in after.pages.iter().filter(|page| !before.pages.contains(page)) {
-            kept.pages.retain(|it| it.name != page.name);
-            kept.pages.push(page.clone());
+    /// Applies the edit from source `before` to source `after` to these fields of the source `id`. Returns the ID of the
+    /// result.
+    pub(super) fn repeat_edit(
+        &mut self,
+        (before, after): (&str, &str),
+        id: &str,
+        fields: &[&str],
+    ) -> Option<String> {
+        let (before, after, kept) =
+            (self.find(before)?.to_tree(), self.find(after)?.to_tree(), self.find(id)?);
+        let running = kept.to_tree();
+        let root = Field { before: Some(&before), after: Some(&after), running: Some(&running) };
+        let mut tree = running.as_object()?.clone();
+        for name in fields {
+            tree.remove(*name);
+            tree.extend(root.child(name).merge("", name).map(|value| ((*name).to_owned(), value)));
         }
-        if before.resources != after.resources {
-            kept.resources = after.resources;
+        if Some(&tree) == running.as_object() {
+            return Some(id.to_owned());
         }
-        Some(self.insert_source(&kept))
+        let compose = match tree.remove("compose") {
+            Some(compose) if compose == running["compose"] => kept.compose,
+            Some(Value::String(text)) => Some(text),
+            compose => compose.filter(Value::is_object).as_ref().map(yaml::to_string),
+        };
+        let edited = KeptSource { compose, ..serde_json::from_value(Value::Object(tree)).ok()? };
+        Some(self.insert_source(&edited))
+    }
+
+    /// Returns the fields in which the source `running` differs from the source `declared`, apart from the images: first
+    /// those of the spec, then those of the compose file and its other files.
+    pub(super) fn compare(&self, declared: &str, running: &str) -> Option<[BTreeSet<String>; 2]> {
+        let (declared, mut running) = (self.find(declared)?, self.find(running)?);
+        // These follow the spec in every version.
+        let granted = still_granted(running.permissions, &declared.permissions);
+        running.permissions = Permissions { lan: false, ..granted };
+        running.pages.retain(|page| declared.pages.iter().any(|it| it.name == page.name));
+        running.data.clone_from(&declared.data);
+        let trees = [declared, running].map(|kept| KeptSource { package_version: None, ..kept }.to_tree());
+        let compare = |path: &str, field: &str| differences(path, trees[0].get(field), trees[1].get(field));
+        let mut in_files = &compare("", "compose") | &compare("spec.files", "files");
+        // An extension field only takes effect where it is used.
+        in_files.retain(|path| {
+            let is_image = matches!(Vec::from_iter(path.split('.')).as_slice(), ["services", _, "image"]);
+            !path.is_empty() && !path.starts_with("x-") && !is_image
+        });
+        let fields = trees.iter().filter_map(Value::as_object).flat_map(Map::keys);
+        let fields = fields.filter(|field| !["compose", "files"].contains(&field.as_str()));
+        Some([fields.flat_map(|field| compare(&format!("spec.{field}"), field)).collect(), in_files])
     }
 
     /// Whether two sources have the same compose file, and the same files next to it.

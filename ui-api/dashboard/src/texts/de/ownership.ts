@@ -24,6 +24,7 @@ export const ownership: Translation['ownership'] = {
   version: {
     differs: (declared, running) => `Die Datei legt ${declared} fest, aber ${running} läuft`,
     rollBack: (declared) => `Rollback auf ${declared}`,
+    waiting: 'Diese Änderungen warten auf die zurückgehaltene Version:',
     rollbackHint:
       'Die frühere Version funktioniert mit den aktuellen Daten möglicherweise nicht. Ein Rollback stellt die Daten von vor dem Update wieder her.',
     retryHint: (running) =>

@@ -22,6 +22,7 @@ export const ownership = {
   version: {
     differs: (declared: string, running: string) => `The file declares ${declared}, but ${running} is running`,
     rollBack: (declared: string) => `Roll back to ${declared}`,
+    waiting: 'These changes wait for the version on hold:',
     rollbackHint:
       'The earlier version may not work with the current data. A rollback restores the data from before the update.',
     retryHint: (running: string) => `The declared version is on hold. Retry it, or declare ${running} in the file.`,

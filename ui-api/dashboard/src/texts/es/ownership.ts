@@ -24,6 +24,7 @@ export const ownership: Translation['ownership'] = {
   version: {
     differs: (declared, running) => `El archivo declara ${declared}, pero se ejecuta ${running}`,
     rollBack: (declared) => `Revertir a ${declared}`,
+    waiting: 'Estos cambios esperan a la versión retenida:',
     rollbackHint:
       'Puede que la versión anterior no funcione con los datos actuales. Al revertir se restauran los datos de antes de la actualización.',
     retryHint: (running) => `La versión declarada está retenida. Reinténtalo o declara ${running} en el archivo.`,

@@ -25,6 +25,7 @@ export const ownership: Translation['ownership'] = {
   version: {
     differs: (declared, running) => `Le fichier déclare ${declared}, mais ${running} est en cours d’exécution`,
     rollBack: (declared) => `Revenir à ${declared}`,
+    waiting: 'Ces modifications attendent la version retenue :',
     rollbackHint:
       'La version précédente risque de ne pas fonctionner avec les données actuelles. Un retour en arrière restaure les données d’avant la mise à jour.',
     retryHint: (running) => `La version déclarée est en attente. Réessayez ou déclarez ${running} dans le fichier.`,

@@ -79,7 +79,12 @@ struct StoreCopy {
 impl StoreCopy {
     /// # Errors
     /// A refusal that is not about the object's content, such as for a missing permission or a full disk.
-    async fn write(&self, index: usize, target: &Target, write: &PlannedWrite) -> Result<DryRunResult, ApiError> {
+    async fn write(
+        &self,
+        index: usize,
+        target: &Target,
+        write: &PlannedWrite,
+    ) -> Result<DryRunResult, ApiError> {
         let key = Key::new(target.kind.kind, target.namespace.clone().unwrap_or_default(), &target.name);
         let version = || self.store.get(&key).map(|object| object.resource_version());
         let (before, mut object) = (version(), write.object.clone());
@@ -97,12 +102,15 @@ impl StoreCopy {
             .extension(self.caller.clone())
             .body(Body::from(object.to_string()))
             .map_err(ApiError::internal)?;
-        let (head, body) = self.router.clone().oneshot(request).await.map_err(ApiError::internal)?.into_parts();
+        let (head, body) =
+            self.router.clone().oneshot(request).await.map_err(ApiError::internal)?.into_parts();
         let warnings = head.headers.get_all(header::WARNING).into_iter();
-        let warnings = warnings.filter_map(|value| hearth_wire::parse_warning_header(value.as_bytes())).collect();
+        let warnings =
+            warnings.filter_map(|value| hearth_wire::parse_warning_header(value.as_bytes())).collect();
         let mut problems = Vec::new();
         if !head.status.is_success() {
-            problems = problems_of(head.status, &to_bytes(body, usize::MAX).await.map_err(ApiError::internal)?)?;
+            problems =
+                problems_of(head.status, &to_bytes(body, usize::MAX).await.map_err(ApiError::internal)?)?;
         }
         Ok(DryRunResult { index, is_changed: version() != before, problems, warnings })
     }

@@ -10,8 +10,11 @@ const texts = t.ownership.version;
 
 export function HeldVersionRow({ app }: { app: App }) {
   const held = app.status?.heldVersion;
-  if (!held || held.declared === held.running) return null;
+  const waiting = held?.waitingChanges?.join(', ');
+  if (!held || (held.declared === held.running && !waiting)) return null;
   const [declared, running] = [shortImage(held.declared), shortImage(held.running)];
+  const differs = held.declared !== held.running;
+  const title = differs ? texts.differs(declared, running) : texts.waiting;
   const action = held.rollbackTo ? (
     <RollbackButton app={app} to={held.rollbackTo} label={texts.rollBack(declared)} />
   ) : (
@@ -19,8 +22,13 @@ export function HeldVersionRow({ app }: { app: App }) {
   );
   return (
     <ul className="updates">
-      <Row icon={<Mark name="flaw" />} title={texts.differs(declared, running)} actions={action}>
-        <p>{held.rollbackTo ? texts.rollbackHint : texts.retryHint(running)}</p>
+      <Row icon={<Mark name="flaw" />} title={title} actions={action}>
+        {differs && <p>{held.rollbackTo ? texts.rollbackHint : texts.retryHint(running)}</p>}
+        {waiting && (
+          <p>
+            {differs && texts.waiting} <code>{waiting}</code>
+          </p>
+        )}
       </Row>
     </ul>
   );
