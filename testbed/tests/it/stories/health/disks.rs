@@ -1,6 +1,8 @@
 //! A disk with an app, a share, a share link and a camera folder is taken away or fills up.
 
+use hearth_backends::Backends;
 use hearth_backends::volumes::DataDir;
+use hearth_contracts::disks::{disk, erasure};
 use hearth_engine::Query;
 use hearth_kinds::ShareLink;
 use serde_json::{Value, json};
@@ -86,5 +88,23 @@ fn fake_full_disk_with_an_app_is_one_issue() {
             .await;
         until(server, "it is an issue", || open_issue(server, "data-disk").is_some()).await;
         assert_eq!(list_titles(server).await, ["Disk tank is full"]);
+    });
+}
+
+#[test]
+fn fake_declared_erasure_spares_a_removed_disk() {
+    on_fake(async |server| {
+        run(server, "disk add tank /dev/sdb").await;
+        install_on(server, "tank").await;
+        let is_recorded = || server.get("Volume", "album-library")["status"]["diskUuids"].is_object();
+        until(server, "the drive is recorded", is_recorded).await;
+        run(server, "delete disk/tank").await;
+        let backends = Backends::of(server.machine.fake().unwrap().clone());
+        let spec = erasure(&backends, &disk("new"), &["/dev/sdb"]).await;
+        let metadata = json!({ "name": "new" });
+        server.apply(&json!({ "apiVersion": "hearth.dev/v1", "kind": "Erasure", "metadata": metadata, "spec": spec })).await;
+        let status = || server.get("Erasure", "/new")["status"].clone();
+        until(server, "it is refused", || status()["reason"] == "EraseFailed").await;
+        assert!(status()["message"].to_string().contains("the data of an app"), "{}", status());
     });
 }
