@@ -15,8 +15,8 @@ export const IMAGES = {
 };
 const LOCAL_API = '127.0.0.1:3000/api';
 
-/** Declares the app, without waiting for it. */
-export function applyGitea(server: Box, image: string, pageSize: number): Promise<string> {
+/** Returns the Compose file. */
+export function composeGitea(image: string, pageSize: number): string {
   const web = {
     image,
     expose: [3000],
@@ -39,10 +39,15 @@ export function applyGitea(server: Box, image: string, pageSize: number): Promis
     volumes: ['./postgres:/var/lib/postgresql/data'],
     healthcheck: { test: 'pg_isready -h 127.0.0.1 -U gitea', interval: '5s', start_period: '2m' },
   };
+  return JSON.stringify({ services: { web, db } });
+}
+
+/** Declares the app, without waiting for it. */
+export function applyGitea(server: Box, image: string, pageSize: number): Promise<string> {
   return apply(server, 'App', FORGE, {
     slug: FORGE,
     mainService: 'web',
-    compose: JSON.stringify({ services: { web, db } }),
+    compose: composeGitea(image, pageSize),
     backup: { mode: 'Stop' },
     healthDeadlineSeconds: 90,
   });
@@ -53,7 +58,7 @@ export async function installGitea(server: Box, pageSize: number, clients: numbe
   await provideImage(server, 'postgres', 1, 'postgres:17');
   await provideImage(server, 'gitea', 1, IMAGES.old);
   await provideImage(server, 'gitea', 2, IMAGES.new);
-  await deriveImage(server, IMAGES.new, IMAGES.broken, 'BROKEN=1');
+  await deriveImage(server, IMAGES.new, IMAGES.broken, 'ENV BROKEN=1');
   await applyGitea(server, IMAGES.old, pageSize);
   await server.run(`hearth wait app/${FORGE} ${PATIENCE}`);
   const account = '--username anna --email anna@example.com --password chosen-by-anna --must-change-password=false';

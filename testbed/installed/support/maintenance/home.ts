@@ -43,10 +43,10 @@ export async function withSecondDisk(options: LaunchOptions, use: (home: Home) =
   }
 }
 
-/** Makes an image that differs from another by one variable, such as `VERSION=2`. */
-export function deriveImage(server: Box, base: string, name: string, variable: string): Promise<string> {
+/** Makes an image that differs from another by one instruction, such as `ENV VERSION=2`. */
+export function deriveImage(server: Box, base: string, name: string, instruction: string): Promise<string> {
   return server.run(`id=$(docker create ${base})
-    docker commit --change 'ENV ${variable}' $id ${name}
+    docker commit --change '${instruction}' $id ${name}
     docker rm --volumes $id`);
 }
 

@@ -22,7 +22,7 @@ export interface Declaration {
 }
 
 export const provideVersion = (server: Box, version: string) =>
-  deriveImage(server, `${WEB_IMAGE}:1`, `witness:${version}`, `VERSION=${version}`);
+  deriveImage(server, `${WEB_IMAGE}:1`, `witness:${version}`, `ENV VERSION=${version}`);
 
 /** Declares the app, without waiting for it. */
 export function applyWitness(server: Box, { version, setting, storage }: Declaration): Promise<string> {
