@@ -53,6 +53,9 @@ configs:
   first-start:
     content: |
       set -e
+      # A power cut or a frozen backup can leave one of Git's lock files, which would reject every push to its branch.
+      find /var/lib/gitea/git/repositories -path '*.git/objects/??' -prune -o -type f -name '*.lock' -exec rm {} + \
+        2>/dev/null || true
       gitea -c "$$GITEA_APP_INI" migrate
       accounts=$$(gitea -c "$$GITEA_APP_INI" admin user list)
       if ! echo "$$accounts" | grep -Eq '^[0-9]+[[:space:]]'; then

@@ -78,7 +78,8 @@ export const LEDGER: Subject = {
   check: async (server, copy) => numbers(await exec(server, copy, 'web', 'python3 /ledger.py check')),
 };
 
-const CHECK_GITEA = `cd /var/lib/gitea/git/repositories/anna/notes.git
+const GITEA_REPOSITORY = '/var/lib/gitea/git/repositories/anna/notes.git';
+const CHECK_GITEA = `cd ${GITEA_REPOSITORY}
   git fsck --strict --no-dangling --no-progress
   gitea doctor check --run check-db-consistency --log-file /dev/null >/tmp/doctor || { cat /tmp/doctor; false; }
   git ls-tree --name-only main | grep -v README | sort -n | awk '$1 != NR { exit 1 } END { print NR }'`;
@@ -137,7 +138,9 @@ function gitea(app: string, service: string, setUp: (server: Box) => Promise<unk
       return token;
     },
     async check(server, copy, token) {
-      const commits = Number(await exec(server, copy, service, CHECK_GITEA));
+      const output = await exec(server, copy, service, CHECK_GITEA);
+      expect(output).toMatch(/^\d+$/);
+      const commits = Number(output);
       const issues = JSON.parse(await api(server, copy, token, 'repos/anna/notes')).open_issues_count;
       // Each write is an issue and then a commit, so the database and the files must be from the same instant.
       expect([commits, commits + 1]).toContain(issues);
@@ -149,7 +152,22 @@ function gitea(app: string, service: string, setUp: (server: Box) => Promise<unk
 
 export const GITEA_ON_SHARED_SERVER = gitea('forge', 'web', (server) => declareGitea(server, 'forge', false));
 export const GITEA_WITH_OWN_SERVER = gitea('code', 'web', (server) => declareGitea(server, 'code', true));
-export const GITEA_PACKAGE = gitea('gitea', 'gitea', (server) => install(server, { name: 'gitea' }));
+const packagedGitea = gitea('gitea', 'gitea', (server) => install(server, { name: 'gitea' }));
+const STALE_LOCK = `${GITEA_REPOSITORY}/refs/heads/interrupted.lock`;
+
+/** Its backups also contain the lock file of an interrupted push, which the package must remove. */
+export const GITEA_PACKAGE: Subject = {
+  ...packagedGitea,
+  async install(home) {
+    const token = await packagedGitea.install(home);
+    await exec(home.server, 'gitea', 'gitea', `touch ${STALE_LOCK}`);
+    return token;
+  },
+  async check(server, copy, token) {
+    await exec(server, copy, 'gitea', `test ! -e ${STALE_LOCK}`);
+    return packagedGitea.check(server, copy, token);
+  },
+};
 
 const countInHomeAssistant = async (server: Box, app: string) =>
   numbers(await exec(server, app, 'home-assistant', `python3 -c ${quote(read('home-assistant.py'))}`));
