@@ -41,6 +41,7 @@ export interface Endpoints {
     "GET /hearth/v1/drift": { query?: { pending?: boolean; }; response: { items: Schemas["DriftReport"][]; }; };
     "POST /hearth/v1/drift/{plural}/{namespace}/{name}": { path: { plural: string; namespace: string; name: string; }; body: Schemas["DriftRequest"]; response: Schemas["DriftOutcome"]; };
     "POST /hearth/v1/drift/{plural}/{name}": { path: { plural: string; name: string; }; body: Schemas["DriftRequest"]; response: Schemas["DriftOutcome"]; };
+    "POST /hearth/v1/dry-run": { body: Schemas["DryRunRequest"]; response: Schemas["DryRunReport"]; };
     "GET /hearth/v1/files": { response: Schemas["FileShares"]; };
     "GET /hearth/v1/files/{share}/archive": { path: { share: string; }; query?: { name?: string[]; path?: string; ticket?: string; trash?: boolean; }; };
     "GET /hearth/v1/files/{share}/content": { path: { share: string; }; query?: { download?: boolean; path?: string; ticket?: string; trash?: boolean; version?: string; }; };
@@ -161,10 +162,13 @@ export interface Endpoints {
     "GET /hearth/v1/storage/servers": { query?: { node?: string; }; response: Schemas["FoundServers"]; };
     "POST /hearth/v1/storage/shares": { query?: { node?: string; }; body: Schemas["ServerSharesRequest"]; response: Schemas["ServerShares"]; };
     "GET /hearth/v1/storage/sleep": { query?: { node?: string; }; response: Schemas["SleepReports"]; };
+    "GET /hearth/v1/storage/uses": { response: { items: Schemas["DiskUse"][]; }; };
     "GET /hearth/v1/support-bundle": object;
     "GET /hearth/v1/support-report": { response: Schemas["SupportReport"]; };
     "GET /hearth/v1/time-machine-size": { query: { folder: string; namespace?: string; }; response: Schemas["TimeMachineProposal"]; };
     "POST /hearth/v1/tokens": { body: unknown; response: Schemas["BearerToken"]; };
+    "GET /hearth/v1/tree/{plural}/{namespace}/{name}": { path: { plural: string; namespace: string; name: string; }; response: Schemas["ObjectWithDependents"]; };
+    "GET /hearth/v1/tree/{plural}/{name}": { path: { plural: string; name: string; }; response: Schemas["ObjectWithDependents"]; };
     "GET /hearth/v1/usage": { query?: { namespace?: string; }; response: { items: Schemas["ContainerUsage"][]; }; };
     "GET /hearth/v1/usage/apps": { query?: { name?: string; namespace?: string; period?: Schemas["Period"]; }; response: { items: Schemas["AppUsage"][]; }; };
     "GET /hearth/v1/usage/machine": { query?: { node?: string; period?: Schemas["Period"]; }; response: Schemas["MachineUsage"]; };
@@ -249,6 +253,11 @@ export interface Schemas {
         route: string;
         /** The URL to open after signing in. */
         to: string;
+    };
+    /** How many apps there are, and how many of them a visitor can open. */
+    AppCounts: {
+        available: number;
+        total: number;
     };
     /** A data directory and its class. */
     AppData: {
@@ -419,6 +428,8 @@ export interface Schemas {
     Check: {
         /** The Apps and Folders on that disk. */
         affects?: Schemas["ObjectRef"][];
+        /** Whether an issue or a task in the overview reports the same problem. */
+        isRepeated?: boolean;
         /** Whether the check was inconclusive. Any issue that it found earlier stays open. */
         isUnknown?: boolean;
         message: string;
@@ -561,7 +572,7 @@ export interface Schemas {
         /** Name of the service. Defaults to the services that list the device in the compose file, or else to the main service. */
         service?: string;
     };
-    Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "SambaNotAnswering" | "ReachUndecided" | "LanUndecided" | "PortsUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "DeviceDisconnected" | "FilesLeftBehind" | "NewerDataFound" | "ReplacedDataKept" | "ReplacedFilesKept" | "FilesUnlisted" | "CheckFailed" | "MachineUnreachable" | "ApprovalOnMachine" | "WrongPort" | "LoopbackOnly" | Schemas["Reason"];
+    Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "SambaNotAnswering" | "ReachUndecided" | "LanUndecided" | "PortsUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "DeviceDisconnected" | "FilesLeftBehind" | "NewerDataFound" | "ReplacedDataKept" | "ReplacedFilesKept" | "FilesUnlisted" | "GitSuspended" | "CheckFailed" | "MachineUnreachable" | "ApprovalOnMachine" | "WrongPort" | "LoopbackOnly" | "DiskEjected" | "DiskRemoved" | Schemas["Reason"];
     /** What happens to a difference. */
     DiffState: "Pending" | "Applying" | "Drifted" | "Blocked";
     /** `POST /hearth/v1/devices/NAMESPACE/NAME/enable` re-enables it. */
@@ -627,6 +638,16 @@ export interface Schemas {
         items: Schemas["Item"][];
         /** Usage that belongs to no item: the operating system, Docker images, Hearth itself and other programs. */
         otherBytes: number;
+    };
+    /** An item of `GET /hearth/v1/storage/uses`: a Disk that holds data, and what depends on it. */
+    DiskUse: {
+        /** The Apps, Folders and Shares that are unavailable while the Disk is ejected, missing or removed. */
+        dependents: Schemas["ObjectRef"][];
+        disk: string;
+        /** Whether the Disk was removed, although the data is still needed. */
+        isRemoved: boolean;
+        /** Name of the Machine with the data. */
+        node: string;
     };
     DiskUser: {
         kind: Schemas["DiskUserKind"];
@@ -706,6 +727,8 @@ export interface Schemas {
         fingerprint: string;
         /** The mirror that the drive dropped out of. The drive can be erased to rejoin that mirror despite `obstacle`. */
         formerMirror: string | null;
+        /** The Apps and Folders whose data is on the drive although it isn't mounted, such as after its Disk was removed. */
+        holds: Schemas["ObjectRef"][];
         isRemovable: boolean;
         /** Whether the drive holds the operating system or Hearth's data. */
         isSystem: boolean;
@@ -717,6 +740,22 @@ export interface Schemas {
         temperatureCelsius: number | null;
     };
     DriveCondition: "Good" | "Worn" | "Failing";
+    DryRunReport: {
+        /** One result for each write, in an order in which the writes succeed. Rejected writes come last. */
+        results: Schemas["DryRunResult"][];
+    };
+    /** `POST /hearth/v1/dry-run` */
+    DryRunRequest: {
+        writes: Schemas["PlannedWrite"][];
+    };
+    DryRunResult: {
+        /** The position of the write in the request. */
+        index: number;
+        isChanged: boolean;
+        /** Why the write is rejected; empty if it succeeds. */
+        problems: Schemas["Problem"][];
+        warnings: string[];
+    };
     EarlierEntry: {
         /** The size in bytes; zero for a folder. */
         bytes: number;
@@ -1259,6 +1298,8 @@ export interface Schemas {
         cause: Schemas["Link"] | null;
         /** The fixes that the caller may use, most helpful first. */
         fixes: Schemas["Fix"][];
+        /** The GitSources whose declarations are not in effect because of this issue. */
+        gitSources?: string[];
         /** An ID that stays the same as long as the cause does. */
         id: string;
         isMachineWide: boolean;
@@ -1809,6 +1850,12 @@ export interface Schemas {
         /** Namespace of the object; absent for cluster-scoped kinds. */
         namespace?: string;
     };
+    /** An object and its dependents, each as the Kubernetes API returns it. */
+    ObjectWithDependents: {
+        /** The direct and indirect dependents that the caller may read. Their `metadata.ownerReferences` form the tree. */
+        dependents: unknown[];
+        object: unknown;
+    };
     /** `POST /hearth/v1/namespaces/NAMESPACE/apps/NAME/oidc`: enables single sign-on (SSO). Omitted fields keep their current values. */
     OidcChange: {
         /** Replaces the client secret with a random one. */
@@ -1908,6 +1955,8 @@ export interface Schemas {
     Overview: {
         /** App requests, oldest first. Admins get the requests of all members, and members get their own. */
         appRequests?: Schemas["AppRequest"][];
+        /** The apps on the caller's Home page, including `sharedApps`. */
+        apps: Schemas["AppCounts"];
         /** One issue per root cause, most severe first. */
         issues: Schemas["Issue"][];
         sentence: Schemas["Sentence"];
@@ -1949,6 +1998,8 @@ export interface Schemas {
         disk: string | null;
         /** The file system type, such as `ext4` or `crypto_LUKS`. */
         fileSystem: string | null;
+        /** The name of its removed Disk, if apps or Folders still need it. They work again once it is added under this name. */
+        formerDisk: string | null;
         label: string | null;
         mountPoint: string | null;
         /** The value for a Disk's `spec.uuid`. */
@@ -2059,7 +2110,7 @@ export interface Schemas {
         ipAddress: string | null;
         /** When the last known photo or video arrived, in RFC 3339 format. Files from before the setup don't count. */
         lastUploadAt: string | null;
-        /** Why newer uploads can't be detected at the moment. */
+        /** Why uploads fail, or can't be detected at the moment. */
         obstacle: Schemas["PhoneBackupObstacle"] | null;
         /** The camera folder in the Share. */
         path: string;
@@ -2072,7 +2123,7 @@ export interface Schemas {
         /** Whether a health issue is raised after 14 days without an upload. */
         warn: boolean;
     };
-    PhoneBackupObstacle: "DiskAsleep" | "FolderUnavailable" | "FolderTooLarge" | "NoAccess";
+    PhoneBackupObstacle: "DiskAsleep" | "FolderUnavailable" | "FolderTooLarge" | "NoAccess" | "ShareUnavailable" | "FolderMissing";
     PhoneBackupQuery: {
         /** Lists only this user's phone backup. */
         user?: string | null;
@@ -2086,7 +2137,7 @@ export interface Schemas {
         /** Whether to raise a health issue after 14 days without an upload. Defaults to true. */
         warn?: boolean | null;
     };
-    PhoneBackupState: "Waiting" | "Active" | "Overdue" | "Unknown";
+    PhoneBackupState: "Waiting" | "Active" | "Overdue" | "Blocked" | "Unknown";
     /** The location to rate. Exactly one of the fields is required. */
     PlaceQuery: {
         /** The UUID of a file system. */
@@ -2162,6 +2213,11 @@ export interface Schemas {
         isNewDisk: boolean;
         /** The network share, such as `//nas.local/Films` or `nas.local:/volume1/films`. */
         source: string;
+    };
+    PlannedWrite: {
+        /** Whether the object is created. Otherwise, it replaces the stored object. */
+        isNew: boolean;
+        object: unknown;
     };
     /** Host addresses on which a port is published. */
     PortAddress: "All" | "Lan";
@@ -2283,7 +2339,7 @@ export interface Schemas {
     /** The kind of answer to a question. */
     QuestionType: "Text" | "Password" | "Number" | "Boolean" | "Choice";
     /** How well data is protected by backups. Values are listed from best to worst. Only `Safe` is shown in green. */
-    Rating: "Safe" | "OutsideVolumes" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "Undecided" | "SameHardware" | "TestFailed" | "Unusable" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
+    Rating: "Safe" | "OutsideVolumes" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "Undecided" | "SameHardware" | "TestFailed" | "Unusable" | "Disconnected" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
     /** One setting with its name and both values, formatted for display. It contains no secrets. */
     ReadableDifference: {
         desired: string;
@@ -2394,6 +2450,8 @@ export interface Schemas {
         checks: Schemas["Check"][];
         /** True if no check failed. Warnings do not count. */
         isHealthy: boolean;
+        /** The overall result of the checks and the overview's issues, if a server ran the checks. */
+        verdict?: Schemas["Verdict"];
         /** The server's version, if a server ran the checks. */
         version?: string;
     };
@@ -2765,7 +2823,7 @@ export interface Schemas {
     SharedApp: {
         displayName: string | null;
         domainUrl?: string;
-        /** Whether the app's URL serves the app itself rather than a status page. */
+        /** Whether the app is available, as its `status.availability` says. */
         isServing: boolean;
         name: string;
         nameUnpublished: boolean;
@@ -3040,6 +3098,15 @@ export interface Schemas {
         certificate?: string | null;
         /** URL of the repository, such as `https://backup.example.org:8000/family`. */
         url: string;
+    };
+    /** Whether anything needs attention. `hearth status`, `health` and `doctor` all show this. */
+    Verdict: {
+        /** True if no issue needs attention, no check has failed and no task is in progress. Warnings do not count. */
+        isHealthy: boolean;
+        /** The worst status among the checks and the issues that are not snoozed. */
+        status: Schemas["CheckStatus"];
+        /** The result in English. */
+        text: string;
     };
     VersionQuery: {
         /** Continues a list of versions with the `olderThan` of the previous response. */

@@ -244,6 +244,13 @@ export interface Kinds {
         };
         /** Observed state of an App. */
         status?: {
+            /** Whether a visitor can open the app, and if not, why. */
+            availability?: {
+                /** Why an app is not available. */
+                reason?: "Starting" | "Restarting" | "Updating" | "BackingUp" | "Restoring" | "Moving" | "Importing" | "Exporting" | "Stopped" | "Removing" | "DiskMissing" | "ServiceDown" | "RouteDown" | "MachineUnreachable" | "BackendUnavailable" | null;
+                /** Whether the app is available. */
+                state: "Available" | "Maintenance" | "Unavailable" | "Unknown";
+            } | null;
             /** A newer version that is available, unless `update` holds it back. */
             available?: {
                 /** Whether the next automatic update is waiting for `spec.updates.minimumAgeDays`. */
@@ -360,6 +367,12 @@ export interface Kinds {
                 rollbackTo?: string | null;
                 /** The package version or image that runs instead. */
                 running: string;
+                /** The image that each service runs instead of its declared image. */
+                runningImages?: {
+                    [key: string]: string;
+                };
+                /** The fields of the spec and the compose file that take effect only with the declared version, because they were changed together with it or don't fit the running version. Lists at most 50. */
+                waitingChanges?: string[];
             } | null;
             /** Result of the last request to pull the app's images again. */
             imageUpdate?: {
@@ -533,7 +546,7 @@ export interface Kinds {
                 messageCoded?: Record<string, unknown>;
                 /** Current phase or final result. */
                 phase: "Pulling" | "Trying" | "Checking" | "Stopping" | "Snapshotting" | "Migrating" | "Starting" | "Restoring" | "Succeeded" | "RolledBack" | "Aborted";
-                /** The services whose logs were saved before the failed version was rolled back. */
+                /** The services whose logs were saved before a failed or canceled update was rolled back. */
                 savedLogs?: string[];
                 /** The Snapshot with the data of `fromRevision`; absent if the app has no `State` data. */
                 snapshot?: string | null;
@@ -2813,6 +2826,10 @@ export interface Kinds {
             }[];
             /** Mount point of the disk on which the directory was last found. Apps wait while nothing is mounted there. */
             disk?: string | null;
+            /** File system UUIDs of the Disks on which the data was last found, by Disk name. Hearth doesn't erase their drives, even after the Disks are removed. */
+            diskUuids?: {
+                [key: string]: string;
+            };
             /** Details of a change made outside Hearth; `differences` lists the changed fields. */
             drift?: {
                 /** Number of changes so far: distinct changes if drift is only reported, otherwise the changes reverted in the last hour. */
@@ -4701,7 +4718,7 @@ export interface Kinds {
                 /** Name of a Secret in the same namespace whose key `url` holds the URL, instead of `url`. */
                 urlSecret?: string | null;
             } | null;
-            /** A daily period during which only `Critical` issues are sent. Other issues are held until it ends. */
+            /** A daily period during which only `Critical` issues are sent. Other issues are delayed until it ends. */
             quietHours?: {
                 /** End of the period, such as `07:00`. */
                 end: string;
@@ -5660,6 +5677,8 @@ export interface Kinds {
         status?: {
             /** URL of the share, such as `smb://hearth.local/movies`. */
             address?: string | null;
+            /** Whether the share's users can open it over SMB. */
+            available?: boolean;
             /** Objects that this one waits for. `hearth why` follows them to the root cause. */
             blockedBy?: {
                 /** Kind of the object, such as `Container`. */
@@ -5864,6 +5883,8 @@ export interface Kinds {
             receivedBytes?: number;
             /** Number of files that visitors have uploaded. */
             receivedFiles?: number;
+            /** Whether visitors can use a link, or else why not. */
+            state?: "Active" | "Expired" | "Disabled" | "Suspended" | "Unavailable" | "Missing" | "Replaced" | "Full" | null;
             /** State of an object in one word. */
             summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
             /** Whether the link doesn't work because its owner is disabled or lacks the permission, or because its Share leads to another directory. It works again once that change is undone. */
@@ -6520,6 +6541,10 @@ export interface Kinds {
             }[];
             /** Identifies the directory on the disk. It changes when the directory is replaced, even by an exact copy. */
             directoryId?: string | null;
+            /** File system UUIDs of the Disks on which the data was last found, by Disk name. Hearth doesn't erase their drives, even after the Disks are removed. */
+            diskUuids?: {
+                [key: string]: string;
+            };
             /** Details of a change made outside Hearth; `differences` lists the changed fields. */
             drift?: {
                 /** Number of changes so far: distinct changes if drift is only reported, otherwise the changes reverted in the last hour. */
