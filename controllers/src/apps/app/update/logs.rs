@@ -110,9 +110,9 @@ impl AppController {
             // Canceling a trial ends its transaction at once. Logs that the trial has saved are already in the journal.
             let is_undone =
                 next.hold != journal.hold && next.hold.as_ref().is_some_and(|hold| hold.is_undone);
-            let copy = observed.updates.trial.current.as_ref().filter(|_| before.stage == Stage::Trying);
-            if let Some(copy) = copy.filter(|_| is_undone && next.failed_logs.is_empty()) {
-                next.failed_logs = self.read_logs(&copy.children.containers, since).await;
+            let copy = super::trial::running_containers(observed).filter(|_| before.stage == Stage::Trying);
+            if let Some(containers) = copy.filter(|_| is_undone && next.failed_logs.is_empty()) {
+                next.failed_logs = self.read_logs(containers, since).await;
             }
             return;
         };
