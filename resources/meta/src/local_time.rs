@@ -30,7 +30,9 @@ pub fn localize(text: &str, zone: &TimeZone) -> String {
 /// Splits a word into a time and the punctuation after it.
 fn split_time(word: &str) -> Option<(Timestamp, &str)> {
     let (time, rest) = word.split_at(word.find('Z')? + 1);
-    if time.as_bytes().get(10) != Some(&b'T') || rest.contains(char::is_alphanumeric) {
+    // The escape sequence that ends a color has digits and a letter too.
+    let suffix = rest.split('\x1b').next().unwrap_or_default();
+    if time.as_bytes().get(10) != Some(&b'T') || suffix.contains(char::is_alphanumeric) {
         return None;
     }
     Some((time.parse().ok()?, rest))
@@ -46,6 +48,7 @@ mod tests {
         for (template, is_changed) in [
             ("Paused until @", true),
             ("paused until @: see `hearth status` (@).", true),
+            ("\x1b[1mPaused until @\x1b[0m", true),
             ("expiresAt: @", false),
             ("run `hearth logs --since @ notes`", false),
             ("enter a time such as @", false),

@@ -1,4 +1,5 @@
 import { useState } from 'react';
+import { withLocalTimes } from '../lib/plain-message';
 import { DETAIL_END, DETAIL_START } from '../texts/server';
 import { t } from '../texts/texts';
 
@@ -6,8 +7,9 @@ import { t } from '../texts/texts';
 const DETAIL = new RegExp(`(?:\\s?:\\s|\\s\\()?${DETAIL_START}([^${DETAIL_END}]*)${DETAIL_END}\\)?(?=\\s?[;.]|$)`, 'g');
 
 /** A text of the server. What a backend or another program has reported in English is folded behind the sentence. */
-export function Sentence({ children: text }: { children: string | null | undefined }) {
+export function Sentence({ children }: { children: string | null | undefined }) {
   const [isOpen, setOpen] = useState(false);
+  const text = children && withLocalTimes(children);
   const details = [...(text ?? '').matchAll(DETAIL)].map(([, detail]) => detail);
   const sentence = text?.replace(DETAIL, '');
   if (!sentence || details.length === 0) return text;

@@ -4,6 +4,7 @@ import type { Domain } from '../../api/resources';
 import { FocusTarget } from '../../components/focus-target';
 import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
+import { withLocalTimes } from '../../lib/plain-message';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -56,7 +57,7 @@ function Checks({ domain }: { domain: Domain }) {
           <Mark name={MARKS[result]}>{`${texts.checks[name]}: ${texts.results[result]}`}</Mark>
           {result !== 'Passed' && <span className="soft">{texts.expected(expected)}</span>}
           <span>{result === 'Passed' && name.endsWith('Record') ? expected : observed}.</span>
-          {advice && <b>{advice}.</b>}
+          {advice && <b>{withLocalTimes(advice)}.</b>}
         </li>
       ))}
     </ul>
