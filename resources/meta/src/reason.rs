@@ -130,10 +130,10 @@ reasons! {
     ApprovalRequired: NeedsInput, "Approve it with an admin's password, or run `hearth agent approve` as \
         root on the machine";
     /// A resource with this name exists and is not managed by Hearth.
-    NotManaged: NeedsInput, "Rename one of the two, or remove the other if nothing needs it; `hearth configuration status` lists what can be adopted";
+    NotManaged: NeedsInput, "Rename one of the two, or remove the other if nothing needs it; `hearth configuration status` lists what can be recovered";
     /// The data directory, or the marker that identifies it, is missing. The disk may not be mounted.
     DataMissing: NeedsInput, "Mount the disk or restore the data; `hearth configuration \
-        status` shows how to adopt another directory. To start without the data, remove anything at the \
+        status` shows how to use another directory. To start without the data, remove anything at the \
         directory's path, then run `hearth delete KIND/NAME`; the app recreates the directory";
     /// A deleted app with the same name left data behind. The new app does not start until you choose whether
     /// to use that data.

@@ -312,7 +312,7 @@ fn find<'a>(adoptable_apps: &[AdoptableApp<'a>], item: &str) -> Result<Adoptable
     let found: Vec<&AdoptableApp<'a>> = adoptable_apps.iter().filter(matches).collect();
     match found.as_slice() {
         [app] => Ok((*app).clone()),
-        [] => Err("no app of that name can be adopted; see `hearth configuration status`".to_owned()),
+        [] => Err("no app of that name can be recovered; see `hearth configuration status`".to_owned()),
         several => {
             let uids: Vec<&str> = several.iter().map(|app| app.uid).collect();
             Err(format!("{} apps have that name; name one by its uid: {}", uids.len(), uids.join(", ")))

@@ -24,7 +24,7 @@ pub(super) fn confine(
 ) -> Result<(Record, Option<String>), String> {
     let (key, mut spec) = (record.app.key(), record.app.typed::<App>()?.spec);
     if key.namespace == SYSTEM {
-        return Err(format!("no app of a joined machine is adopted into the namespace {SYSTEM}"));
+        return Err(format!("an app of a joined machine cannot be recovered into the namespace {SYSTEM}"));
     }
     let names = record.secrets().into_iter().map(|(name, _)| name);
     let mut names = names.chain(spec.image_pull_secrets.iter().map(|secret| secret.name.clone()));
@@ -34,7 +34,7 @@ pub(super) fn confine(
     };
     if let Some(name) = names.find(is_foreign) {
         return Err(format!(
-            "the machine {node} would get the Secret {name}; if that belongs to this app, export and delete it, adopt \
+            "the machine {node} would get the Secret {name}; if that belongs to this app, export and delete it, recover \
              the app, and apply the Secret again"
         ));
     }
