@@ -244,7 +244,7 @@ pub(crate) fn local_names() -> BTreeSet<String> {
 
 /// The names and addresses under which other devices reach the server on the local network.
 pub(crate) fn lan_names(listens: IpAddr, addresses: &Addresses) -> BTreeSet<String> {
-    let mut names = host_names();
+    let mut names = dashboard_hosts();
     if listens.is_unspecified() {
         names.extend(addresses.list().iter().map(ToString::to_string));
     } else {

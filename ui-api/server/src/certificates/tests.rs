@@ -29,13 +29,17 @@ fn example_names() -> NameSource {
 
 /// Whether a client whose clock shows `now` accepts the certificate.
 fn is_accepted(server: &ServerCertificate, now: Timestamp) -> bool {
+    is_accepted_for(server, "home.local", now)
+}
+
+fn is_accepted_for(server: &ServerCertificate, name: &str, now: Timestamp) -> bool {
     let mut roots = RootCertStore::empty();
     roots.add(CertificateDer::from_pem_slice(server.authority.certificate().as_bytes()).unwrap()).unwrap();
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let client = WebPkiServerVerifier::builder_with_provider(roots.into(), provider).build().unwrap();
     let leaf = server.current.read().unwrap().key.cert[0].clone();
     let now = UnixTime::since_unix_epoch(Duration::from_secs(now.as_second().unsigned_abs()));
-    client.verify_server_cert(&leaf, &[], &"home.local".try_into().unwrap(), &[], now).is_ok()
+    client.verify_server_cert(&leaf, &[], &name.try_into().unwrap(), &[], now).is_ok()
 }
 
 #[test]
@@ -94,6 +98,19 @@ fn replaces_certificate_when_address_changes() {
     *address.lock().unwrap() = "192.0.2.2".to_owned();
     certificate.renew(at(1)).unwrap();
     assert!(made != server() && server().starts_with("Hearth server certificate for 192.0.2.2 until"));
+}
+
+#[test]
+fn existing_lan_certificate_gains_hearth_local() {
+    let folder = tempfile::tempdir().unwrap();
+    let names = || lan_names([192, 0, 2, 7].into(), &Addresses::Own);
+    let without: NameSource = Box::new(move || names().into_iter().filter(|name| name != "hearth.local").collect());
+    let old = certificate(folder.path(), without, at(0));
+    assert!(!is_accepted_for(&old, "hearth.local", at(1)));
+
+    let upgraded = certificate(folder.path(), Box::new(names), at(1));
+    assert!(is_accepted_for(&upgraded, "hearth.local", at(1)));
+    assert_eq!(old.authority.certificate(), upgraded.authority.certificate());
 }
 
 #[test]
