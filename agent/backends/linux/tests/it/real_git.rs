@@ -27,9 +27,12 @@ const START_SERVERS: &str = "git init --quiet --bare --template= \"$GIT_DIR\"
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost \
         -addext subjectAltName=DNS:localhost -keyout tls.key -out tls.crt
     ssh-keygen -q -t ed25519 -N '' -f host_key
+    ssh-keygen -q -t ecdsa -N '' -f ecdsa_key
+    ssh-keygen -q -t rsa -b 2048 -N '' -f rsa_key
     python3 server.py >/dev/null 2>&1 &
     echo $! >server.pid
     $(command -v sshd) -f /dev/null -h $PWD/host_key -o ListenAddress=127.0.0.1:2222 -o StrictModes=no \
+        -h $PWD/ecdsa_key -h $PWD/rsa_key \
         -o AuthorizedKeysFile=$PWD/authorized_keys -o KexAlgorithms=curve25519-sha256 -o SetEnv=HOME=$PWD";
 
 struct Fixture {
@@ -133,6 +136,12 @@ async fn git_passes_its_contract() {
     let poll = async |remote: GitRemote| fixture.backend.poll(&remote).await.unwrap();
     let fingerprint = fixture.shell("ssh-keygen -l -f host_key.pub | cut -d ' ' -f 2");
     assert_eq!(poll(fixture.ssh()).await.unwrap().host_key, Some(fingerprint));
+    for key in ["ecdsa_key", "rsa_key"] {
+        let host_key = Some(fixture.shell(&format!("ssh-keygen -l -f {key}.pub | cut -d ' ' -f 2")));
+        let pinned = GitRemote { host_key: host_key.clone(), ..fixture.ssh() };
+        fixture.backend.fetch(&pinned).await.unwrap().unwrap();
+        assert_eq!(poll(pinned).await.unwrap().host_key, host_key);
+    }
     fixture.write("authorized_keys", "");
     assert_eq!(poll(fixture.ssh()).await, Err(GitError::DeployKeyRejected));
     let by_address =

@@ -5,6 +5,10 @@ use base64::prelude::BASE64_STANDARD_NO_PAD;
 use hearth_backends::git::{GitError, GitRemote};
 
 const MAX_CAUSE_CHARS: usize = 300;
+/// `read.sh` prints this line before it reconnects.
+const NEXT_ATTEMPT: &str = "Trying another host key type\n";
+const REPOSITORY_MISSING: &str =
+    "' not found|repository not found|does not appear to be a git repository|cannot find repository|could not be found";
 
 /// Lowercase phrases, separated by `|`, and the error that each indicates. The first match counts.
 fn known_errors() -> [(&'static str, GitError); 8] {
@@ -22,10 +26,7 @@ fn known_errors() -> [(&'static str, GitError); 8] {
             GitError::UntrustedCertificate,
         ),
         ("not found in upstream", GitError::BranchMissing),
-        (
-            "' not found|repository not found|does not appear to be a git repository|cannot find repository|could not be found",
-            GitError::RepositoryMissing,
-        ),
+        (REPOSITORY_MISSING, GitError::RepositoryMissing),
     ]
 }
 
@@ -33,6 +34,7 @@ const CONNECTION_FAILURES: &str = "unable to access|ssh: |connection closed|conn
     rpc failed|early eof|hung up unexpectedly|unexpected disconnect";
 
 pub(super) fn explain(stderr: &str, remote: &GitRemote) -> GitError {
+    let stderr = stderr.rsplit_once(NEXT_ATTEMPT).map_or(stderr, |(_, last)| last);
     // These lines are the server's own text, which may repeat the request.
     let lines =
         Vec::from_iter(stderr.lines().filter(|line| !line.starts_with("remote:") && !line.is_empty()));
@@ -40,6 +42,11 @@ pub(super) fn explain(stderr: &str, remote: &GitRemote) -> GitError {
     let mentions = |phrases: &str| phrases.split('|').any(|phrase| text.contains(phrase));
     if let Some((_, error)) = known_errors().into_iter().find(|(phrases, _)| mentions(phrases)) {
         return error;
+    }
+    // GitLab gives this reason only in its own lines. Other phrases there, such as a full disk, are not about this machine.
+    let with_remote_lines = stderr.to_lowercase();
+    if REPOSITORY_MISSING.split('|').any(|phrase| with_remote_lines.contains(phrase)) {
+        return GitError::RepositoryMissing;
     }
     let cause = clean(lines.first().copied().unwrap_or("git ended unexpectedly"), remote);
     if mentions(CONNECTION_FAILURES) { GitError::Unreachable(cause) } else { GitError::Failed(cause) }
@@ -64,7 +71,7 @@ fn clean(line: &str, remote: &GitRemote) -> String {
 mod tests {
     use hearth_backends::git::{GitError, GitRemote};
 
-    use super::explain;
+    use super::{NEXT_ATTEMPT, explain};
 
     #[test]
     fn cause_is_stable_and_free_of_the_token() {
@@ -75,5 +82,22 @@ mod tests {
         assert_eq!(explain(refused, &remote), GitError::Unreachable(cause.into()));
         let echo = "remote: s3cret\nfatal: remote error: \u{1b}s3cret Z2l0OnMzY3JldA==\n";
         assert_eq!(explain(echo, &remote), GitError::Failed("remote error: *** ***==".into()));
+    }
+
+    #[test]
+    fn remote_lines_reveal_only_a_missing_repository() {
+        let refusal = |reason: &str| {
+            let stderr = format!("remote: \nremote: {reason}\nfatal: Could not read from remote repository.\n");
+            explain(&stderr, &GitRemote::default())
+        };
+        assert_eq!(refusal("ERROR: The project you were looking for could not be found"), GitError::RepositoryMissing);
+        assert_eq!(refusal("No space left on device"), GitError::Failed("Could not read from remote repository.".into()));
+    }
+
+    #[test]
+    fn mismatch_of_another_key_type_is_not_the_cause() {
+        assert!(include_str!("read.sh").contains(&format!("echo '{}' >&2", NEXT_ATTEMPT.trim_end())));
+        let stderr = format!("Host key verification failed.\n{NEXT_ATTEMPT}fatal: bad object\n");
+        assert_eq!(explain(&stderr, &GitRemote::default()), GitError::Failed("bad object".into()));
     }
 }

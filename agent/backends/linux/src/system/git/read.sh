@@ -14,12 +14,12 @@ for file in login ca.crt key pinned; do
     printf %s "$line" | base64 -d >"$file"
 done
 echo "git:x:$(id -u):$(id -g)::/tmp:/bin/sh" >passwd
-: >offered
 
 # ssh passes the presented key to this script, which vouches for the key if it is the pinned one or none is pinned.
 cat >known-hosts <<'END'
 [ "$1" = HOSTNAME ] || exit 0
 printf %s "$2" >/tmp/offered
+printf %s "$3" >/tmp/offered-type
 if [ ! -s /tmp/pinned ] || [ "$2" = "$(cat /tmp/pinned)" ]; then echo "* $3 $4"; fi
 END
 cat >ssh_config <<'END'
@@ -28,7 +28,6 @@ ConnectTimeout 20
 IdentitiesOnly yes
 IdentityFile /tmp/key
 PreferredAuthentications publickey
-HostKeyAlgorithms ssh-ed25519,ecdsa-sha2-nistp256,ecdsa-sha2-nistp384,ecdsa-sha2-nistp521,rsa-sha2-512,rsa-sha2-256
 KnownHostsCommand /bin/sh /tmp/known-hosts %I %f %t %K
 StrictHostKeyChecking yes
 UpdateHostKeys no
@@ -39,7 +38,6 @@ cat >.gitconfig <<'END'
 [core]
     bigFileThreshold = 2m
     hooksPath = /dev/null
-    sshCommand = ssh -F /tmp/ssh_config
 [credential]
     helper = "!f() { cat /tmp/login; }; f"
 [pack]
@@ -51,12 +49,33 @@ END
 # The allocation limit stops a small delta that expands to gigabytes.
 export HOME=/tmp GIT_ALLOW_PROTOCOL=https:ssh GIT_TERMINAL_PROMPT=0 GIT_ALLOC_LIMIT=64m GIT_NO_REPLACE_OBJECTS=1
 
-status=0
-case $mode in
-poll) git ls-remote --heads -- "$url" "$ref" >heads ;;
-fetch) git clone --quiet --bare --template= --depth=1 --no-tags --branch="$3" -- "$url" repository >/dev/null ;;
-esac </dev/null || status=$?
-printf '%s\n' "$(cat offered)"
+# A server presents one host key per connection, and a fingerprint doesn't reveal its key's type. After a mismatch, the next
+# connection requests the remaining types. ssh authenticates only once the server has proved that it has the pinned key.
+algorithms=ssh-ed25519,ecdsa-sha2-nistp256,ecdsa-sha2-nistp384,ecdsa-sha2-nistp521,rsa-sha2-512,rsa-sha2-256
+host_key=
+while :; do
+    export GIT_SSH_COMMAND="ssh -F /tmp/ssh_config -o HostKeyAlgorithms=$algorithms"
+    : >offered
+    status=0
+    case $mode in
+    poll) git ls-remote --heads -- "$url" "$ref" >heads ;;
+    fetch) git clone --quiet --bare --template= --depth=1 --no-tags --branch="$3" -- "$url" repository >/dev/null ;;
+    esac </dev/null || status=$?
+    offered=$(cat offered)
+    [ -n "$offered" ] || break
+    if [ ! -s pinned ] || [ "$offered" = "$(cat pinned)" ]; then
+        host_key=$offered
+        break
+    fi
+    # If no key matches, the error names the key that a first connection would pin.
+    host_key=${host_key:-$offered}
+    remaining=${algorithms#*"$(cat offered-type)",}
+    [ "$remaining" != "$algorithms" ] || break
+    algorithms=$remaining
+    # diagnosis.rs ignores the errors before this line.
+    echo 'Trying another host key type' >&2
+done
+printf '%s\n' "$host_key"
 [ "$status" = 0 ] || exit "$status"
 
 if [ "$mode" = poll ]; then
