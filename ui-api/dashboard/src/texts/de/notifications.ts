@@ -27,7 +27,7 @@ export const notifications: Translation['notifications'] = {
     transport: 'Typ',
     about: {
       ntfy: 'ntfy ist eine kostenlose App, die Nachrichten auf deinem Handy anzeigt.',
-      mail: 'Hearth sendet über dein E-Mail-Konto. Server und Port findest du in der Hilfe deines Anbieters unter „SMTP“. Viele Anbieter verlangen ein eigenes App-Passwort.',
+      mail: 'Hearth sendet über dein E-Mail-Konto. Server und Port findest du in der Hilfe deines Anbieters unter „SMTP“. Viele Anbieter verlangen ein eigenes App-Passwort. Konten bei Outlook.com und Hotmail funktionieren nicht.',
       webhook:
         'Gibt Nachrichten an ein anderes Programm weiter, etwa Home Assistant. Lege dort einen Webhook an und kopiere seine URL.',
       heartbeat:

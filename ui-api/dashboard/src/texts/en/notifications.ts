@@ -26,7 +26,7 @@ export const notifications = {
     transport: 'Type',
     about: {
       ntfy: 'ntfy is a free app that delivers push notifications to your phone.',
-      mail: 'Hearth sends notifications through your email account. Search your email provider’s help for “SMTP” to find the server and port. Many providers require a separate app password.',
+      mail: 'Hearth sends notifications through your email account. Search your email provider’s help for “SMTP” to find the server and port. Many providers require a separate app password. Outlook.com and Hotmail accounts don’t work.',
       webhook:
         'Sends notifications to another service, such as Home Assistant. Create a webhook there and copy its URL.',
       heartbeat:

@@ -27,7 +27,7 @@ export const notifications: Translation['notifications'] = {
     transport: 'Tipo',
     about: {
       ntfy: 'ntfy es una app gratuita que muestra mensajes en tu teléfono.',
-      mail: 'Hearth envía desde tu cuenta de correo. Busca «SMTP» en la ayuda de tu proveedor para ver el servidor y el puerto. Muchos exigen una contraseña de aplicación.',
+      mail: 'Hearth envía desde tu cuenta de correo. Busca «SMTP» en la ayuda de tu proveedor para ver el servidor y el puerto. Muchos exigen una contraseña de aplicación. Las cuentas de Outlook.com y Hotmail no funcionan.',
       webhook: 'Pasa los mensajes a otro programa, como Home Assistant. Crea allí un webhook y copia su URL.',
       heartbeat:
         'Un servidor sin corriente no puede avisarte, pero un servicio como Healthchecks sí. Crea allí una comprobación y copia su URL.',

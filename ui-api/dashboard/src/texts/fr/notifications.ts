@@ -28,7 +28,7 @@ export const notifications: Translation['notifications'] = {
     transport: 'Type',
     about: {
       ntfy: 'ntfy est une appli gratuite qui affiche des messages sur votre téléphone.',
-      mail: 'Hearth utilise votre compte e-mail. Cherchez « SMTP » dans l’aide de votre fournisseur pour trouver le serveur et le port. Beaucoup exigent un mot de passe d’application.',
+      mail: 'Hearth utilise votre compte e-mail. Cherchez « SMTP » dans l’aide de votre fournisseur pour trouver le serveur et le port. Beaucoup exigent un mot de passe d’application. Les comptes Outlook.com et Hotmail ne fonctionnent pas.',
       webhook:
         'Transmet les messages à un autre programme, comme Home Assistant. Créez-y un webhook et copiez son URL.',
       heartbeat:
