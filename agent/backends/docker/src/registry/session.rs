@@ -10,7 +10,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use hearth_backends::BackendError;
 use hearth_backends::images::{DOCKER_HUB, RegistryCredentials, split_registry};
 use hearth_http::{BoxError, https_client, read_body, root_cause};
-use http::header::{ACCEPT, AUTHORIZATION, RETRY_AFTER, WWW_AUTHENTICATE};
+use http::header::{ACCEPT, AUTHORIZATION, LINK, RETRY_AFTER, WWW_AUTHENTICATE};
 use http::{Method, Request, StatusCode};
 use reqwest::{Client, Response};
 use serde_json::Value;
@@ -82,17 +82,17 @@ impl<'a> Session<'a> {
     pub(super) async fn list_tags(&mut self) -> Result<Vec<String>, BackendError> {
         self.patience = PAGE_PATIENCE;
         let (mut tags, mut failures) = (Vec::<String>::new(), 0);
+        let mut query = format!("n={TAGS_PER_PAGE}");
         while tags.len() <= MAX_TAGS {
             let last = tags.last().cloned();
-            match self.read_page(last.as_deref()).await {
-                Ok((page, true)) if page.is_empty() || page.last() == last.as_ref() => {
+            match self.read_page(&query).await {
+                Ok((page, Some(_))) if page.is_empty() || page.last() == last.as_ref() => {
                     return Err(BackendError::Failed("the registry's tag list does not advance".into()));
                 }
-                Ok((page, has_more)) => {
+                Ok((page, next_query)) => {
                     tags.extend(page);
-                    if !has_more {
-                        return Ok(tags);
-                    }
+                    let Some(next_query) = next_query else { return Ok(tags) };
+                    query = next_query;
                     failures = 0;
                 }
                 // A registry that fails on the first page is probably unreachable, and nothing is lost yet.
@@ -106,19 +106,24 @@ impl<'a> Session<'a> {
         Err(BackendError::Failed(format!("the image has more than {MAX_TAGS} tags")))
     }
 
-    /// The tags after `last`, and whether more follow.
-    async fn read_page(&mut self, last: Option<&str>) -> Result<(Vec<String>, bool), BackendError> {
-        let last = last.map(|last| format!("&last={last}")).unwrap_or_default();
-        let response = self.request(Method::GET, &format!("tags/list?n={TAGS_PER_PAGE}{last}")).await?;
+    /// Returns a page of tags, and the query for the next page if there is one.
+    async fn read_page(&mut self, query: &str) -> Result<(Vec<String>, Option<String>), BackendError> {
+        let response = self.request(Method::GET, &format!("tags/list?{query}")).await?;
         let response =
             response.ok_or_else(|| BackendError::Rejected("the registry does not have this image".into()))?;
-        let has_more = header(&response, "link").contains("next");
+        let link = next_link(&response).map(str::to_owned);
         let page = timeout(PAGE_TIMEOUT, read_json(response, MAX_PAGE_BYTES)).await.map_err(timed_out)??;
         let listed = page["tags"].as_array().into_iter().flatten().filter_map(Value::as_str);
         let is_tag = |tag: &&str| {
             tag.len() <= 128 && tag.chars().all(|c| c.is_ascii_alphanumeric() || "_.-".contains(c))
         };
-        Ok((listed.filter(is_tag).map(str::to_owned).collect(), has_more))
+        let tags: Vec<String> = listed.filter(is_tag).map(str::to_owned).collect();
+        // The query may hold an opaque token. The link's host is ignored, so that credentials go only to this registry.
+        let next_query = link.map(|link| match link.split_once('?') {
+            Some((_, query)) => query.to_owned(),
+            None => format!("n={TAGS_PER_PAGE}&last={}", tags.last().map_or("", String::as_str)),
+        });
+        Ok((tags, next_query))
     }
 
     async fn request_manifest(
@@ -240,6 +245,13 @@ pub(super) fn token_url(repository: &str, challenge: &str) -> Option<String> {
         .extend_pairs(parameter("service").map(|service| ("service", service)))
         .finish();
     Some(format!("{realm}{}{query}", if realm.contains('?') { '&' } else { '?' }))
+}
+
+/// Returns the URL of the next page, from a header such as `Link: <URL>; rel="next"`.
+fn next_link(response: &Response) -> Option<&str> {
+    let values = response.headers().get_all(LINK).into_iter().filter_map(|value| value.to_str().ok());
+    let mut links = values.flat_map(|value| value.split('<')).filter_map(|link| link.split_once('>'));
+    links.find(|(_, parameters)| parameters.contains("next")).map(|(url, _)| url)
 }
 
 fn header<'a>(response: &'a Response, name: &str) -> &'a str {
