@@ -3,14 +3,20 @@
 use std::io::{ErrorKind, Write};
 use std::process::{Command, Stdio};
 
-/// Returns the plaintext of a file, or why it cannot be decrypted.
-pub(super) fn decrypt(_name: &str, text: &str) -> Result<String, String> {
-    let format = if text.trim_start().starts_with('{') { "json" } else { "yaml" };
+fn decrypt_command(format: &str) -> Command {
     #[expect(clippy::disallowed_methods, reason = "the user's own sops")]
     let mut command = Command::new("sops");
+    // Before 3.9, sops requires a rule for `/dev/stdin` in any `.sops.yaml` that it finds, although decryption uses no rule.
+    command.args(["--config", "/dev/null"]);
     command.args(["--decrypt", "--input-type", format, "--output-type", format, "/dev/stdin"]);
     // sops would otherwise check online for a newer version.
     command.env("SOPS_DISABLE_VERSION_CHECK", "1");
+    command
+}
+
+/// Returns the plaintext of a file, or why it cannot be decrypted.
+pub(super) fn decrypt(_name: &str, text: &str) -> Result<String, String> {
+    let mut command = decrypt_command(if text.trim_start().starts_with('{') { "json" } else { "yaml" });
     let started = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let mut child = started.map_err(|error| match error.kind() {
         ErrorKind::NotFound => {
@@ -30,4 +36,15 @@ pub(super) fn decrypt(_name: &str, text: &str) -> Result<String, String> {
     Err(format!(
         "`sops` cannot decrypt it ({reason}); set SOPS_AGE_KEY_FILE to your key, and check with `sops --decrypt`"
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::decrypt_command;
+
+    #[test]
+    fn sops_ignores_the_repositorys_creation_rules() {
+        let command = decrypt_command("yaml");
+        assert_eq!(Vec::from_iter(command.get_args().take(2)), ["--config", "/dev/null"]);
+    }
 }
