@@ -104,7 +104,8 @@ fn replaces_certificate_when_address_changes() {
 fn existing_lan_certificate_gains_hearth_local() {
     let folder = tempfile::tempdir().unwrap();
     let names = || lan_names([192, 0, 2, 7].into(), &Addresses::Own);
-    let without: NameSource = Box::new(move || names().into_iter().filter(|name| name != "hearth.local").collect());
+    let without: NameSource =
+        Box::new(move || names().into_iter().filter(|name| name != "hearth.local").collect());
     let old = certificate(folder.path(), without, at(0));
     assert!(!is_accepted_for(&old, "hearth.local", at(1)));
 

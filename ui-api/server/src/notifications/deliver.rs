@@ -10,6 +10,7 @@ use hearth_kinds::health_issue::Severity;
 use hearth_kinds::notification_channel::{Destination, Transport, WebAddress};
 use hearth_kinds::{MailServerSpec, NotificationChannel};
 use serde_json::{Value, json};
+use url::Url;
 
 use super::message::{Event, Message};
 
@@ -53,7 +54,8 @@ pub(super) async fn deliver(
             Transport::Mail(settings) => mail::send(settings, credentials, reach, (message, link)).await,
             Transport::Heartbeat(_) => web::request(url, None, credentials, reach).await,
             Transport::Webhook(_) => {
-                web::request(url, Some(for_webhook(message, link)), credentials, reach).await
+                let body = without_id_for_gotify(for_webhook(message, link), url, credentials);
+                web::request(url, Some(body), credentials, reach).await
             }
             // As JSON, no text ends up in a header.
             Transport::Ntfy(_) => {
@@ -103,6 +105,21 @@ fn for_webhook(message: &Message, link: &str) -> Value {
         content: text,
         allowed_mentions: json!({ "parse": [] })
     })
+}
+
+/// Gotify 2 rejects an `id` that is not a number. Its endpoint is `/message`, and its application tokens start with `A`.
+/// Retrying after the rejection would not work for an outage, whose sandbox has only one connection.
+fn without_id_for_gotify(mut body: Value, url: &str, credentials: Option<&Credentials>) -> Value {
+    let Ok(url) = Url::parse(url) else { return body };
+    let has_token = url.query_pairs().any(|(name, token)| name == "token" && token.starts_with('A'))
+        || matches!(credentials, Some(Credentials::Token(token)) if token.starts_with('A'));
+    if has_token
+        && url.path().ends_with("/message")
+        && let Some(fields) = body.as_object_mut()
+    {
+        fields.remove("id");
+    }
+    body
 }
 
 /// The message, with the fields that chat services read.
@@ -165,7 +182,7 @@ fn read_credentials(name: &str, secret: Option<&Object>) -> Result<Credentials, 
 mod tests {
     use hearth_meta::Timestamp;
 
-    use super::{Message, for_webhook};
+    use super::{Credentials, Message, for_webhook, without_id_for_gotify};
 
     #[test]
     fn webhook_fits_discord_and_slack() {
@@ -191,6 +208,24 @@ mod tests {
                 body[field].as_str().unwrap().starts_with("[Open Hearth] (https://example.org)"),
                 "{body}"
             );
+        }
+    }
+
+    #[test]
+    fn only_gotify_gets_no_id() {
+        let full = for_webhook(&Message::test(Timestamp::UNIX_EPOCH), "");
+        let token = Credentials::Token("Abc".into());
+        for (path, credentials, has_id) in [
+            ("gotify/message?token=Abc", None, false),
+            ("message", Some(&token), false),
+            ("message", None, true),
+            ("message?token=other", None, true),
+            ("hook?token=Abc", Some(&token), true),
+        ] {
+            let body =
+                without_id_for_gotify(full.clone(), &format!("https://example.org/{path}"), credentials);
+            assert_eq!(body.get("id").is_some(), has_id, "{path}");
+            assert_eq!((&body["title"], &body["message"]), (&full["title"], &full["message"]));
         }
     }
 }

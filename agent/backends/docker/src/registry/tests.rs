@@ -117,8 +117,10 @@ async fn next_page_uses_the_links_query_on_the_same_host() {
     let unused = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let other = unused.local_addr().unwrap();
     tokio::spawn(async move {
-        let links = format!("link: </a?last=0>; rel=\"prev\", <http://{other}/b?last=x%2By>; rel=\"next\"\r\n");
-        for (query, links, body) in [("n=1000", links, page(0..2)), ("last=x%2By", String::new(), page(2..3))] {
+        let links =
+            format!("link: </a?last=0>; rel=\"prev\", <http://{other}/b?last=x%2By>; rel=\"next\"\r\n");
+        for (query, links, body) in [("n=1000", links, page(0..2)), ("last=x%2By", String::new(), page(2..3))]
+        {
             let (mut stream, mut head) = (BufReader::new(listener.accept().await.unwrap().0), String::new());
             while stream.read_line(&mut head).await.unwrap() > 2 {}
             assert!(head.starts_with(&format!("GET /v2/web/tags/list?{query} ")), "{head}");

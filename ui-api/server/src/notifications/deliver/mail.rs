@@ -42,7 +42,9 @@ pub(super) async fn send(
         Some(Credentials::Password { username, password }) => {
             let account = authentication::Credentials::new(username.clone(), password.clone());
             let login = connection.auth(DEFAULT_MECHANISMS, &account).await;
-            login.map_err(|error| explain_login_failure(host, &anyhow::Error::new(error).root_cause().to_string()))?;
+            login.map_err(|error| {
+                explain_login_failure(host, &anyhow::Error::new(error).root_cause().to_string())
+            })?;
         }
         Some(Credentials::Token(_)) => {
             return Err("Email requires a username and password instead of a token".into());
@@ -110,8 +112,14 @@ mod tests {
     #[test]
     fn disabled_password_login_is_not_a_wrong_password() {
         for (response, expected) in [
-            ("5.7.139 Authentication unsuccessful, basic authentication is disabled.", "use another email provider"),
-            ("5.7.139 Authentication unsuccessful, the user credentials were incorrect.", "username or password"),
+            (
+                "5.7.139 Authentication unsuccessful, basic authentication is disabled.",
+                "use another email provider",
+            ),
+            (
+                "5.7.139 Authentication unsuccessful, the user credentials were incorrect.",
+                "username or password",
+            ),
             ("5.7.8 Bad credentials", "rejected the username or password: 5.7.8 Bad credentials"),
         ] {
             let failure = explain_login_failure("smtp.example.org", response);

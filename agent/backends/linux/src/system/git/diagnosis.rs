@@ -7,8 +7,7 @@ use hearth_backends::git::{GitError, GitRemote};
 const MAX_CAUSE_CHARS: usize = 300;
 /// `read.sh` prints this line before it reconnects.
 const NEXT_ATTEMPT: &str = "Trying another host key type\n";
-const REPOSITORY_MISSING: &str =
-    "' not found|repository not found|does not appear to be a git repository|cannot find repository|could not be found";
+const REPOSITORY_MISSING: &str = "' not found|repository not found|does not appear to be a git repository|cannot find repository|could not be found";
 
 /// Lowercase phrases, separated by `|`, and the error that each indicates. The first match counts.
 fn known_errors() -> [(&'static str, GitError); 8] {
@@ -87,11 +86,18 @@ mod tests {
     #[test]
     fn remote_lines_reveal_only_a_missing_repository() {
         let refusal = |reason: &str| {
-            let stderr = format!("remote: \nremote: {reason}\nfatal: Could not read from remote repository.\n");
+            let stderr =
+                format!("remote: \nremote: {reason}\nfatal: Could not read from remote repository.\n");
             explain(&stderr, &GitRemote::default())
         };
-        assert_eq!(refusal("ERROR: The project you were looking for could not be found"), GitError::RepositoryMissing);
-        assert_eq!(refusal("No space left on device"), GitError::Failed("Could not read from remote repository.".into()));
+        assert_eq!(
+            refusal("ERROR: The project you were looking for could not be found"),
+            GitError::RepositoryMissing
+        );
+        assert_eq!(
+            refusal("No space left on device"),
+            GitError::Failed("Could not read from remote repository.".into())
+        );
     }
 
     #[test]
