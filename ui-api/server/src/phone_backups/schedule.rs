@@ -82,6 +82,8 @@ pub(super) fn state(
     let quiet = now.duration_since(last_upload.unwrap_or(since));
     let is_recent = quiet < OVERDUE_AFTER;
     match obstacle {
+        // Only admins learn of the share's own issue, so the phone's owner is still warned in the end.
+        Some(Obstacle::ShareUnavailable) if quiet >= UNDETECTED_AFTER => State::Overdue,
         Some(Obstacle::NoAccess | Obstacle::ShareUnavailable | Obstacle::FolderMissing) => State::Blocked,
         None | Some(Obstacle::DiskAsleep | Obstacle::FolderTooLarge)
             if is_recent && last_upload.is_some() =>
@@ -123,6 +125,7 @@ mod tests {
             (Some(5), Some(Obstacle::NoAccess), 6, State::Blocked),
             (Some(5), Some(Obstacle::FolderMissing), 6, State::Blocked),
             (Some(5), Some(Obstacle::ShareUnavailable), 6, State::Blocked),
+            (Some(5), Some(Obstacle::ShareUnavailable), 2 * DEADLINE + 5, State::Overdue),
             (Some(5), Some(Obstacle::FolderUnavailable), 6, State::Unknown),
         ] {
             let found = state(hour(0), last_upload.map(hour), obstacle, hour(now));
