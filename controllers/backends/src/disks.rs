@@ -213,7 +213,8 @@ impl AttachedDrive {
         let problem = if self.is_system {
             "holds the system or Hearth's data".to_owned()
         } else if self.partitions.iter().filter_map(|it| it.uuid.as_ref()).any(is_needed) {
-            "holds a Disk or backups, or the data of an app or a folder; remove that from Hearth first"
+            "holds a Disk or backups, or the data of an app or a folder; first move or delete the data, and \
+             then remove the disk or backup target"
                 .to_owned()
         } else if let Some(mount_point) = mount_point {
             format!("is mounted at {mount_point}; unmount it first")

@@ -48,6 +48,8 @@ pub(crate) struct Erase(String);
 /// must not be erased. `repaired` is the UUID of a RAID 1 mirror that is getting a replacement drive. It is left out, so
 /// that a former drive of that mirror can be erased and added again.
 pub fn needed_file_systems(store: &Store, repaired: Option<&str>) -> Vec<String> {
+    // A drive may have been plugged into another machine than the one that needs it.
+    let store = store.on_all_nodes();
     let [disks, targets, volumes, folders] =
         [Query::of::<Disk>(), Query::of::<BackupTarget>(), Query::of::<Volume>(), Query::of::<Folder>()]
             .map(|query| store.list(&query).items);

@@ -75,7 +75,8 @@ test('a removed disk with data is not offered for erasing, and returns under its
   await page.getByRole('dialog').getByRole('button', { name: t.storage.disk.remove }).click();
   await expect(page.getByText(t.storage.removed('tank', t.shares.names.photos))).toBeVisible();
   const drive = page.getByRole('listitem').filter({ hasText: t.storage.drives.holds(t.shares.names.photos) });
+  await expect(drive).toContainText(t.storage.drives.holdsHint);
+  await expect(drive.getByRole('button', { name: t.storage.drives.erase })).toHaveCount(0);
   await drive.getByRole('button', { name: t.storage.drives.add }).click();
   await expect(page.getByLabel(t.storage.name)).toHaveValue('tank');
-  await expect(drive.getByText(t.storage.drives.erase)).toHaveCount(0);
 });

@@ -58,6 +58,20 @@ async fn removed_disk_with_data_cannot_be_erased() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn drive_is_reusable_once_its_data_is_moved_or_deleted() {
+    let deleted = ["delete disk/tank", "delete app/album --data --yes", "delete folder/clips --yes"];
+    let moved = ["disk move app/album --back", "disk move folder/clips --back", "delete disk/tank"];
+    for commands in [deleted, moved] {
+        let server = start_with_data_on_tank().await;
+        for command in ["disk folder clips tank"].into_iter().chain(commands) {
+            let output = server.run(&Vec::from_iter(command.split(' '))).await;
+            assert_eq!(output.exit, Exit::Done, "{command}: {output:?}");
+        }
+        server.until(&["disk", "erase", "new", "/dev/sdb", "--dry-run", "-o", "json"], "FAKE-7F2K").await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn eject_names_what_stops_and_why_names_the_disk() {
     let server = start_with_data_on_tank().await;
     let ejected = server.run(&["disk", "eject", "tank"]).await;

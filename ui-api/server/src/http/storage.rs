@@ -126,12 +126,14 @@ fn describe(drive: AttachedDrive, reading: Option<&sensors::Drive>, store: &Stor
     });
     let partitions = Vec::from_iter(partitions);
     let unused = partitions.iter().filter(|it| it.disk.is_none() && it.mount_point.is_none());
-    let holds = uses::list_data_on(store, &Vec::from_iter(unused.filter_map(|it| it.uuid.as_deref())));
+    let uuids = Vec::from_iter(unused.filter_map(|it| it.uuid.as_deref()));
+    let holds = uses::list_data_on(&store.on_all_nodes(), &uuids);
     let names =
         Vec::from_iter(holds.iter().map(|it| format!("{}/{}", it.kind.to_lowercase(), it.name))).join(", ");
     let has_data = (!holds.is_empty() && !drive.is_system).then(|| {
         format!(
-            "{} holds the data of {names}; to erase it, first restore them to another disk or delete them",
+            "{} holds the data of {names}; to erase it, first delete them, or add the disk again and move them \
+             with `hearth disk move`",
             drive.device
         )
     });

@@ -26,6 +26,7 @@ export function DriveRow({ drive, drives }: { drive: Drive; drives: Drive[] }) {
       <HardDrive className="i" aria-hidden="true" />
       <div>
         <DriveFacts drive={drive} />
+        {drive.holds?.length && !drive.isSystem ? <p className="soft">{texts.holdsHint}</p> : null}
         <BackupDriveSleep drive={drive} />
         <div className="acts">
           {usable.map((partition) => (

@@ -45,6 +45,8 @@ export const storage: Translation['storage'] = {
     unnamed: 'Festplatte',
     serial: (serial) => `Seriennummer ${serial}`,
     holds: (names) => `Enthält die Daten von ${names}`,
+    holdsHint:
+      'Um diese Festplatte zu löschen, entferne zuerst diese Apps und Ordner, oder füge die Festplatte wieder hinzu und verschiebe die Daten.',
     backups: 'Als Sicherungsziel ausgewählt.',
     system: 'Systemfestplatte',
     conditions: { Good: 'SMART: in Ordnung', Worn: 'SMART: Verschleiß oder Schäden', Failing: 'SMART: Ausfall droht' },

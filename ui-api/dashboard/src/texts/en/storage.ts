@@ -45,6 +45,7 @@ export const storage = {
     unnamed: 'Disk',
     serial: (serial: string) => `serial number ${serial}`,
     holds: (names: string) => `Holds the data of ${names}`,
+    holdsHint: 'To erase this disk, first delete these apps and folders, or add the disk again and move their data.',
     backups: 'Selected as a backup target.',
     system: 'system disk',
     conditions: { Good: 'SMART: healthy', Worn: 'SMART: signs of wear or damage', Failing: 'SMART: about to fail' },

@@ -81,7 +81,7 @@ async fn check_drives(access: &ServerAccess, request: &EraseRequest) -> Result<E
     let uuid = if replacement { find_uuid(access, &disk)? } else { new_uuid()? };
     let attached =
         machine_backends::backends(access, &machine)?.disks.list_drives().await.map_err(api_error)?;
-    let in_use = needed_file_systems(&access.store().on_node(&machine), replacement.then_some(&uuid));
+    let in_use = needed_file_systems(access.store(), replacement.then_some(&uuid));
     for (index, confirmed) in drives.iter().enumerate() {
         find_confirmed(&attached, confirmed, &in_use)
             .map_err(|problem| invalid(&format!("drives[{index}]"), Text::detail(problem)))?;

@@ -41,6 +41,16 @@ async fn blank_drive_gets_the_first_backup_and_is_no_disk() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn disk_of_another_machine_is_not_erased() {
+    let home = Household::start().await;
+    let spec = json!({ "uuid": hearth_fake::FILMS_UUID, "node": "attic" });
+    let disk = json!({ "apiVersion": "hearth.dev/v1", "kind": "Disk", "metadata": { "name": "tank" }, "spec": spec });
+    ok(home.root.post("/apis/hearth.dev/v1/disks", &disk).await);
+    let refused = home.root.post(ERASE, &request(&home, "/dev/sdb").await).await;
+    assert!(refused.code == 422 && refused.text.contains("holds a Disk"), "{}", refused.text);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn target_waits_for_its_erasure_and_can_be_cancelled() {
     let home = Household::start().await;
     let store = &home.running.store;
