@@ -95,9 +95,8 @@ fn report(
     let availability = parse_known::<AppStatus>(&app["status"]).availability;
     let awaited = match availability.map(|it| (it.reason, it.is_maintenance())) {
         _ if is_paused => Some("the pause ends"),
-        Some((Some(AvailabilityReason::MachineUnreachable | AvailabilityReason::BackendUnavailable), _)) => {
-            Some("its machine responds")
-        }
+        Some((Some(AvailabilityReason::MachineUnreachable), _)) => Some("its machine responds"),
+        Some((Some(AvailabilityReason::BackendUnavailable), _)) => Some("Docker or the agent responds"),
         _ if verb == "stop" => None,
         Some((Some(AvailabilityReason::DiskMissing), _)) => Some("its disk or folder is back"),
         Some((reason, true)) if reason != Some(AvailabilityReason::Restarting) => {

@@ -41,6 +41,29 @@ async fn restart_of_a_paused_app_says_that_it_waits() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn power_commands_say_what_they_wait_for() {
+    let server = TestServer::start().await;
+    server.create_app("photos").await;
+    for (state, reason, event, can_stop) in [
+        ("Unavailable", "DiskMissing", "its disk or folder is back", true),
+        ("Unknown", "MachineUnreachable", "its machine responds", false),
+        ("Unknown", "BackendUnavailable", "Docker or the agent responds", false),
+        ("Maintenance", "BackingUp", "the current operation ends", true),
+    ] {
+        let availability = serde_json::json!({ "state": state, "reason": reason });
+        let status = serde_json::json!({ "summary": "Waiting", "availability": availability });
+        server.set_status("App", "photos", status).await;
+        for verb in ["restart", "stop", "start"] {
+            let expected = match verb {
+                "stop" if can_stop => "app/photos is stopping\n".to_owned(),
+                _ => format!("app/photos will {verb} when {event}\n"),
+            };
+            assert_eq!(server.run(&[verb, "photos"]).await.stderr, expected, "{reason}");
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn list_shows_that_a_paused_app_is_unavailable() {
     let server = TestServer::start().await;
     server.create_app("photos").await;
