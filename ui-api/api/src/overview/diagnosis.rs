@@ -60,6 +60,8 @@ pub enum Diagnosis {
     WrongPort,
     /// The app listens only on a loopback address inside its container. The parameters are `port` and `listeningPorts`.
     LoopbackOnly,
+    /// A visitor cannot open an app, although all of its resources are ready.
+    AppUnavailable,
     /// Apps or folders need a Disk that is ejected.
     DiskEjected,
     /// Apps or folders need a Disk that was removed, or has not been added yet.
@@ -76,6 +78,7 @@ impl Diagnosis {
             | Self::ImageUnknown
             | Self::WrongPort
             | Self::LoopbackOnly
+            | Self::AppUnavailable
             | Self::DiskEjected
             | Self::DiskRemoved
             | Self::UpdateRolledBack

@@ -16,6 +16,7 @@ import { approvalTitle } from './approval-words';
 export const SEVERITY_MARKS = { Failed: 'fault', NeedsYou: 'need', Degraded: 'flaw' } as const;
 const MAX_NAMED = 3;
 const EXPLAINED_BY_MESSAGE = [
+  'AppUnavailable',
   'CheckFailed',
   'DeviceDisconnected',
   'FilesLeftBehind',

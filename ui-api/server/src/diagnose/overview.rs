@@ -29,6 +29,7 @@ pub(crate) use self::live::read;
 pub use self::ports::advise_on_port;
 use hearth_controllers::support::silence::Silence;
 
+mod availability;
 mod backups;
 pub mod causes;
 mod devices;
@@ -111,6 +112,7 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
             work.push(subject_of(&chain));
         }
     }
+    availability::report_apps(&mut issues, &mut work, objects, caller);
     issues.extend(objects.iter().filter_map(|object| updates::find_issue(object, objects, caller)));
     issues.extend(objects.iter().filter_map(|object| reach::find_issue(object, objects, caller)));
     issues.extend(objects.iter().filter_map(|object| left_data::find_issue(object, objects, caller)));

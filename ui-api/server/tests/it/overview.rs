@@ -96,6 +96,60 @@ fn paused_app_that_is_down_is_an_issue() {
     assert_eq!((counts.available, counts.total), (1, 3));
 }
 
+fn unavailable(summary: &str, reason: &str) -> Value {
+    let mut app =
+        object("App", "jellyfin", summary, if summary == "Ready" { "AllServicesHealthy" } else { summary });
+    app["status"]["availability"] = json!({ "state": "Unavailable", "reason": reason });
+    app
+}
+
+fn owned(mut dependent: Value) -> Value {
+    dependent["metadata"]["ownerReferences"] =
+        json!([{ "apiVersion": "hearth.dev/v1", "kind": "App", "name": "jellyfin", "uid": "jellyfin" }]);
+    dependent
+}
+
+fn with_silent_port() -> [Value; 2] {
+    let mut container = owned(container("Ready", "InSync"));
+    container["status"]["warnings"] = json!([
+        "Port 3000 of jellyfin-db is not responding; if the app listens on a different port, set mainPort"
+    ]);
+    container["status"]["warningsCoded"] =
+        json!([{ "code": "MainPortSilent", "params": { "number": "3000", "name": "jellyfin-db" } }]);
+    [unavailable("Ready", "ServiceDown"), container]
+}
+
+#[test]
+fn ready_app_with_a_silent_port_is_an_issue() {
+    assert_eq!(issues(&with_silent_port()), ["AppUnavailable: jellyfin"]);
+    let found = overview(&with_silent_port());
+    assert_eq!(found.sentence.text, "1 issue needs attention.");
+    assert!(found.issues[0].message.starts_with("Port 3000 "), "{found:?}");
+    assert!(found.issues[0].advice.contains("`hearth set app/jellyfin mainPort="), "{found:?}");
+}
+
+#[test]
+fn unavailable_app_has_one_issue_or_a_shared_cause() {
+    let mut proxy = object("Container", "caddy", "Failed", "CrashLoopBackOff");
+    proxy["metadata"]["namespace"] = "system".into();
+    let docker = object("Network", "other", "Degraded", "BackendUnavailable");
+    let crashing = owned(container("Failed", "CrashLoopBackOff"));
+    for (objects, expected) in [
+        (vec![unavailable("Ready", "RouteDown")], Diagnosis::AppUnavailable),
+        (vec![unavailable("Ready", "RouteDown"), proxy.clone()], Diagnosis::ProxyDown),
+        (vec![unavailable("Paused", "RouteDown"), proxy], Diagnosis::ProxyDown),
+        (vec![unavailable("Ready", "BackendUnavailable"), docker], Diagnosis::DockerUnavailable),
+        (vec![unavailable("Ready", "ServiceDown"), crashing], Diagnosis::Status(Reason::CrashLoopBackOff)),
+    ] {
+        let found = overview(&objects).issues;
+        assert_eq!(Vec::from_iter(found.iter().map(|issue| issue.reason)), [expected]);
+        assert_eq!(found[0].affected.iter().filter(|it| it.object.kind == "App").count(), 1, "{found:?}");
+    }
+    assert_eq!(overview(&[unavailable("Ready", "Stopped")]).sentence.code, "Fine");
+    let starting = [unavailable("Ready", "ServiceDown"), owned(container("Progressing", "Starting"))];
+    assert_eq!(overview(&starting).sentence.code, "Working");
+}
+
 #[test]
 fn import_counts_as_work_only_with_a_plan() {
     let mut import = object("Import", "proxy", "Waiting", "DependencyNotReady");
@@ -510,6 +564,7 @@ fn examples() -> Vec<Overview> {
         .chain([overview(&[with_open_port()])])
         .chain([overview(&[undecided]), overview(&[suspended_source()])])
         .chain([overview(&with_unplugged_device())])
+        .chain([overview(&with_silent_port())])
         .chain(examples_on_joined_machine())
         .chain(disk_states().map(|(disk, _)| overview(&[vec![on_tank("App", "jellyfin")], disk].concat())))
         .collect()

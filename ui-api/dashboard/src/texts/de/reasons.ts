@@ -224,6 +224,11 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Die App lauscht nur auf 127.0.0.1. Stelle sie auf 0.0.0.0 um, meist mit einer Variablen wie HOST oder einer Option wie --host.',
   },
+  AppUnavailable: {
+    state: 'ist nicht verfügbar',
+    advice:
+      'Im Protokoll steht meist, warum. Wenn die App an einem anderen Port lauscht, ändere den Port in ihrer Konfiguration.',
+  },
   JobFailed: {
     state: 'konnte nicht initialisiert werden',
     advice: 'Im Protokoll steht, was schiefgegangen ist. Behebe das und versuche es erneut.',

@@ -221,6 +221,11 @@ export const reasons: Record<string, ReasonWords> = {
     advice:
       'The app listens only on 127.0.0.1. Configure it to listen on 0.0.0.0, usually with a variable such as HOST or an option such as --host.',
   },
+  AppUnavailable: {
+    state: 'is unavailable',
+    advice:
+      'Check the logs for the cause. If the app listens on a different port, change the port in its configuration.',
+  },
   JobFailed: {
     state: 'failed to initialize',
     advice: 'Check the logs for the cause, fix it, then retry.',

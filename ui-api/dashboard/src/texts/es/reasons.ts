@@ -221,6 +221,10 @@ export const reasons: Translation['reasons'] = {
     advice:
       'La app solo escucha en 127.0.0.1. Configúrala para escuchar en 0.0.0.0, normalmente con una variable como HOST o una opción como --host.',
   },
+  AppUnavailable: {
+    state: 'no está disponible',
+    advice: 'Busca la causa en sus registros. Si la app escucha en otro puerto, cambia el puerto en su configuración.',
+  },
   JobFailed: {
     state: 'no se pudo inicializar',
     advice: 'Sus registros dicen qué salió mal. Corrígelo y vuelve a intentarlo.',

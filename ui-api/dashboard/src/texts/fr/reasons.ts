@@ -217,6 +217,11 @@ export const reasons: Translation['reasons'] = {
     advice:
       'L’application n’écoute que sur 127.0.0.1. Configurez-la pour écouter sur 0.0.0.0, en général avec une variable comme HOST ou une option comme --host.',
   },
+  AppUnavailable: {
+    state: 'est indisponible',
+    advice:
+      'Cherchez la cause dans ses journaux. Si l’application écoute sur un autre port, changez le port dans sa configuration.',
+  },
   JobFailed: {
     state: 'n’a pas pu s’initialiser',
     advice: 'Ses journaux indiquent ce qui n’a pas fonctionné. Corrigez-le, puis réessayez.',

@@ -68,6 +68,10 @@ impl Objects {
         self.by_reference.values().map(Arc::as_ref)
     }
 
+    pub(super) fn dependents<'a>(&'a self, owner: &Object) -> impl Iterator<Item = &'a Object> + use<'a> {
+        self.by_owner.get(owner.uid()).into_iter().flatten().map(Arc::as_ref)
+    }
+
     /// The object itself if it has no owner.
     pub(super) fn top_owner<'a>(&'a self, object: &'a Object) -> &'a Object {
         let owners = successors(Some(object), |object| {
@@ -116,8 +120,7 @@ impl Objects {
         {
             return blockers;
         }
-        let dependents = self.by_owner.get(object.uid()).into_iter().flatten();
-        let unready = dependents.filter(|dependent| !summary_of(dependent).is_none_or(is_fine));
+        let unready = self.dependents(object).filter(|dependent| !summary_of(dependent).is_none_or(is_fine));
         unready.map(|dependent| dependent.key().reference()).collect()
     }
 }

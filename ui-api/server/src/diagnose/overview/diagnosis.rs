@@ -81,6 +81,9 @@ pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String 
         Diagnosis::LoopbackOnly => {
             "Configure the app to listen on 0.0.0.0, usually with a variable such as HOST or an option such as --host"
         }
+        Diagnosis::AppUnavailable => {
+            "Check `hearth logs KIND/NAME`; if the app listens on a different port, run `hearth set KIND/NAME mainPort=PORT`"
+        }
         Diagnosis::DockerUnavailable => {
             "Start Docker with `systemctl start docker`; if it is already running, check the system load"
         }

@@ -44,7 +44,7 @@ impl Situation<'_> {
             Diagnosis::WrongPort => {
                 self.use_ports().into_iter().chain([self.logs(), self.configure()]).collect()
             }
-            Diagnosis::LoopbackOnly => vec![self.configure(), self.logs()],
+            Diagnosis::LoopbackOnly | Diagnosis::AppUnavailable => vec![self.configure(), self.logs()],
             Diagnosis::ApprovalOnMachine | Diagnosis::DeviceDisconnected => vec![self.configure()],
             Diagnosis::DiskEjected => vec![self.mount()],
             Diagnosis::ImageUnknown => vec![self.configure(), self.retry()],

@@ -12,6 +12,7 @@ pub(super) fn of(issue: &Issue) -> Text {
         D::OutOfMemory => text!(TitleOutOfMemory, "{name} ran out of memory"),
         D::WrongPort => text!(TitleWrongPort, "{name} listens on a different port"),
         D::LoopbackOnly => title_of_loopback(&name),
+        D::AppUnavailable => text!(TitleAppUnavailable, "{name} is unavailable"),
         D::ImageUnknown => title_of_download(&name),
         D::DockerUnavailable => text!(TitleDockerSilent, "Docker is not responding"),
         D::ProxyDown => text!(TitleProxyDown, "Apps are not reachable at their URLs"),
