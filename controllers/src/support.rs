@@ -7,6 +7,7 @@ pub mod runs;
 pub mod revocations;
 pub(crate) mod errors;
 pub(crate) mod ready;
+pub(crate) mod route_swap;
 pub mod secrets;
 pub mod data_policy;
 pub(crate) mod triggers;

@@ -30,6 +30,7 @@ use crate::network::{home, own_addresses};
 use crate::support::access::restrict_route;
 use crate::support::naming::child_name;
 use crate::support::ready::ready_by_summary;
+use crate::support::route_swap::release_old_addresses;
 use crate::support::triggers::{all_keys, fingerprinted};
 
 pub struct ShortcutController {
@@ -179,12 +180,18 @@ impl ShortcutController {
                 return Err(StepError::new(Reason::NameConflict, message));
             }
             Some(_) => {
+                let spec = declared.spec().clone();
                 let change = move |stored: &Object| {
                     let mut new = stored.clone();
-                    new.body.insert("spec".into(), declared.spec().clone());
+                    new.body.insert("spec".into(), spec.clone());
                     Ok(new)
                 };
-                self.store.update(&key, &options, change).await.map(drop)
+                let written = self.store.update(&key, &options, change).await.map(drop);
+                if matches!(written, Err(WriteError::Invalid(_))) {
+                    // The rejection is reported in any case, and the step is retried.
+                    let _ = release_old_addresses(&self.store, &declared, &options).await;
+                }
+                written
             }
         };
         written.map_err(write_failed)

@@ -44,6 +44,7 @@ mod status;
 mod trial;
 mod updates;
 
+pub use address::first_half_of_swap;
 pub(crate) use address::{check_additional_hostname, check_conflicts};
 pub use availability::{Availability, AvailabilityReason, AvailabilityState};
 pub use candidates::{RequestedBuilds, UpdateCandidate};

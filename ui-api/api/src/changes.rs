@@ -84,7 +84,8 @@ pub struct PlannedWrite {
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct DryRunReport {
-    /// One result for each write, in an order in which the writes succeed. Rejected writes come last.
+    /// One result for each write, in an order in which the writes succeed. Rejected writes come last. A write that
+    /// swaps an address with another has two results.
     pub results: Vec<DryRunResult>,
 }
 
@@ -94,6 +95,8 @@ pub struct DryRunResult {
     /// The position of the write in the request.
     pub index: usize,
     pub is_changed: bool,
+    /// Whether this is the first of two writes, which leaves out the hostnames and ports that the object gains.
+    pub is_partial: bool,
     /// Why the write is rejected; empty if it succeeds.
     pub problems: Vec<Problem>,
     pub warnings: Vec<String>,

@@ -21,6 +21,7 @@ use super::record::{Origin, RECORD, deletion_record};
 use super::update::journal::Journal;
 use super::{AppController, AppObservation, AppStep, remove_snapshots};
 use crate::support::errors::step_error;
+use crate::support::route_swap::release_old_addresses;
 
 impl AppController {
     pub(super) async fn execute(
@@ -212,9 +213,14 @@ impl AppController {
         if !self.is_orphaned_image(&existing) {
             check_ownership(&existing, desired.uid())?;
         }
-        let child = child.clone();
-        let change = move |stored: &Object| Ok(with_declared_fields(stored, &child));
-        self.store.update(&key, &options, change).await.map(|_| ()).map_err(write_failed)
+        let declared = child.clone();
+        let change = move |stored: &Object| Ok(with_declared_fields(stored, &declared));
+        let written = self.store.update(&key, &options, change).await.map(drop);
+        if matches!(written, Err(WriteError::Invalid(_))) {
+            // The rejection is reported in any case, and the step is retried.
+            let _ = release_old_addresses(&self.store, child, &options).await;
+        }
+        written.map_err(write_failed)
     }
 
     /// Whether the app of an Image object no longer exists. An Image holds no data, so another app may take

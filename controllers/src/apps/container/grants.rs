@@ -12,6 +12,7 @@ use hearth_engine::controller::{Desired, StatusEvent, Unavailable, Wait};
 use hearth_engine::store::EventKind;
 use hearth_kinds::container::{OptionalDevice, PublishedPort, RuntimeOptions};
 use hearth_kinds::paths::split_reference;
+use hearth_kinds::permissions::port_claim_on;
 use hearth_kinds::{Container, ContainerSpec, ContainerStatus, Folder, HOUSEHOLD, Power, SYSTEM};
 use hearth_meta::{APP_CAPABILITIES, Reason, SignedDuration, Summary, Text, Timestamp, labels, text};
 
@@ -41,7 +42,7 @@ pub(super) struct ResolvedGrants {
     pub(super) optional_devices: Vec<OptionalDevice>,
     /// Why the container cannot be created or started.
     pub(super) problems: Vec<Wait>,
-    /// Whether a folder or device that the existing container uses has disappeared.
+    /// Whether a folder or device that the existing container uses has disappeared, or its port is now another app's.
     pub(super) is_lost: bool,
 }
 
@@ -97,6 +98,9 @@ impl ContainerController {
             self.add_ports(&mut grants, desired).await?;
             grants.problems.extend(self.find_taken_port(&grants.ports, desired, container).await?);
             grants.problems.extend(self.wait_for_setup_firewall(desired, container).await);
+            // Two containers that swap their ports would otherwise wait for each other forever.
+            grants.is_lost |= !grants.problems.is_empty()
+                && container.is_some_and(|container| self.blocks_port_of_other_app(desired, container));
         } else {
             // A stop for a backup must not reset the delay of a device that keeps disconnecting.
             grants.optional_devices.extend(optional_devices::stored_states(desired).cloned());
@@ -279,6 +283,16 @@ impl ContainerController {
         }
         grants.ports.sort();
         Ok(())
+    }
+
+    fn blocks_port_of_other_app(&self, desired: &Desired<Container>, container: &ObservedContainer) -> bool {
+        let (metadata, spec) = (&desired.object.metadata, &desired.object.spec);
+        let is_owner = |uid: &str| metadata.owner_references.iter().flatten().any(|owner| owner.uid == uid);
+        container.ports.iter().any(|old| {
+            let claim = port_claim_on(hearth_meta::node::node_of(metadata), number(old), old.protocol, "");
+            spec.ports.iter().all(|new| (new.host_port, new.protocol) != (old.host_port, old.protocol))
+                && self.store.holder(&claim).is_some_and(|holder| !is_owner(holder.uid()))
+        })
     }
 
     async fn find_taken_port(

@@ -7,11 +7,12 @@
 use hearth_meta::name::{check_dns_label, check_host_name, check_slug};
 use hearth_meta::resource::ListObjects;
 use hearth_meta::{Claim, Problem, Text, text};
+use serde::Deserialize;
 use serde_json::Value;
 
 use super::{AppSpec, slug_claim};
 use crate::fields::check_unique;
-use crate::permissions::{Protocol, port_claim, rules as grants};
+use crate::permissions::{PortGrant, Protocol, port_claim, rules as grants};
 
 impl AppSpec {
     /// Returns the hostname in the app's URL, such as `photos.local`, once its slug is chosen.
@@ -91,6 +92,41 @@ fn declared_addresses(object: &Value) -> Vec<Claim> {
         claims.extend(port.map(|port| port_claim(port, Protocol::Tcp, port_field)));
     }
     claims
+}
+
+/// Returns the App or Shortcut `new` without the hostnames and ports that it gains, if it also gives up some of `old`.
+/// Objects that swap addresses reject each other, so each is first written in this form.
+pub fn first_half_of_swap(new: &Value, old: &Value) -> Option<Value> {
+    new["kind"].as_str().filter(|kind| ["App", "Shortcut"].contains(kind))?;
+    let half = with_shared_addresses(new, old);
+    (half != *new && with_shared_addresses(old, new) != *old).then_some(half)
+}
+
+/// Removes the hostnames and ports from `object` that `other` doesn't declare.
+fn with_shared_addresses(object: &Value, other: &Value) -> Value {
+    let (mut object, spec) = (object.clone(), &other["spec"]);
+    let pages = Vec::from_iter(spec["pages"].as_array().into_iter().flatten().chain([spec]));
+    let keep_shared = |page: &mut Value| {
+        let Some(page) = page.as_object_mut() else { return };
+        if let Some(Value::Array(names)) = page.get_mut("hostNames") {
+            names.retain(|name| {
+                pages.iter().any(|it| it["hostNames"].as_array().is_some_and(|names| names.contains(name)))
+            });
+        }
+        page.retain(|field, port| field != "webPort" || pages.iter().any(|it| it["webPort"] == *port));
+    };
+    if let Some(spec) = object.get_mut("spec") {
+        keep_shared(spec);
+    }
+    if let Some(Value::Array(pages)) = object.pointer_mut("/spec/pages") {
+        pages.iter_mut().for_each(keep_shared);
+    }
+    if let Some(Value::Array(grants)) = object.pointer_mut("/spec/permissions/ports") {
+        let port = |grant: &Value| PortGrant::deserialize(grant).ok().map(|grant| grant.host());
+        let shared = Vec::from_iter(spec["permissions"]["ports"].as_array().into_iter().flatten().map(port));
+        grants.retain(|grant| shared.contains(&port(grant)));
+    }
+    object
 }
 
 /// Checks a hostname that a user has added besides the `.local` name.

@@ -67,6 +67,36 @@ async fn wait_for_word(server: &TestServer, name: &str, encoded: &str) {
 }
 
 #[test]
+fn one_commit_swaps_the_addresses_of_two_apps() {
+    on_fake(async |server: &TestServer| {
+        let with_addresses = |mut app: Value, number: u16| {
+            let port = json!({ "name": "sync", "containerPort": 8080, "hostPort": 2220 + number });
+            app["spec"]["permissions"] = json!({ "ports": [port] });
+            app["spec"]["hostNames"] = json!([format!("app{number}.home.arpa")]);
+            app["spec"]["webPort"] = (8090 + number).into();
+            app
+        };
+        let (notes, wiki) = (web_app(server, "notes").await, web_app(server, "wiki").await);
+        connect(server, &[&with_addresses(notes.clone(), 1), &with_addresses(wiki.clone(), 2)]).await;
+        server.wait_until_ready("notes").await;
+        server.wait_until_ready("wiki").await;
+        apply_commit(server, &[&with_addresses(notes, 2), &with_addresses(wiki, 1)]).await;
+        for _ in 0..4 {
+            server.wait_until_idle().await;
+            server.advance_minutes(1).await;
+        }
+        for (name, number) in [("notes", 2), ("wiki", 1)] {
+            server.wait_until_ready(name).await;
+            let route = server.get("Route", name)["spec"].clone();
+            assert!(route["hosts"].to_string().contains(&format!("app{number}.home.arpa")), "{route}");
+            assert_eq!(route["port"], 8090 + number);
+            let container = server.container(&format!("{name}-web")).await.unwrap();
+            assert_eq!(container.ports[0].host_port, 2220 + number);
+        }
+    });
+}
+
+#[test]
 fn adoption_restarts_nothing_and_disconnect_keeps_all() {
     on_fake(async |server: &TestServer| {
         let mut notes = web_app(server, "notes").await;

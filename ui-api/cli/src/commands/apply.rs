@@ -11,6 +11,7 @@ use clap::Args;
 use hearth_api::changes::{DryRunRequest, DryRunResult, PlannedWrite};
 use hearth_api::endpoints::apps::DryRunWrites;
 use hearth_kinds::App;
+use hearth_kinds::app::first_half_of_swap;
 use http::Method;
 use serde_json::Value;
 
@@ -95,7 +96,7 @@ pub(super) async fn apply_manifests(
     results.iter().flat_map(|result| &result.warnings).for_each(|warning| client.print_warning(warning));
     let ordered = Vec::from_iter(results.iter().filter_map(|result| manifests.items.get(result.index)));
     if options.dry_run {
-        for (manifest, result) in ordered.into_iter().zip(&results) {
+        for (manifest, result) in ordered.into_iter().zip(&results).filter(|(_, it)| !it.is_partial) {
             let result = match stored.get(result.index) {
                 Some(Some(_)) if result.is_changed => ApplyResult::Changed,
                 Some(Some(_)) => ApplyResult::Unchanged,
@@ -107,13 +108,16 @@ pub(super) async fn apply_manifests(
     }
     let (mut applied, mut apps, mut is_changed) = (Vec::new(), Vec::new(), false);
     let mut writable = WritableFolders::default();
-    for manifest in ordered {
-        match apply_manifest(manifest, precondition, client).await {
+    for (manifest, planned) in ordered.into_iter().zip(&results) {
+        match apply_manifest(manifest, precondition, planned.is_partial, client).await {
+            Ok(_) if planned.is_partial => {}
             Ok((result, before, object)) => {
                 print_result(manifest, result, false, out);
                 is_changed |= result != ApplyResult::Unchanged;
                 writable.add(before.as_deref(), &object);
-                let can_be_undone = result == ApplyResult::Changed && !manifest.target.kind.is_secret;
+                // Half of a swap cannot be undone alone.
+                let is_swap = results.iter().any(|it| it.is_partial && it.index == planned.index);
+                let can_be_undone = result == ApplyResult::Changed && !manifest.target.kind.is_secret && !is_swap;
                 if let Some(undo_hint) = before
                     .filter(|_| can_be_undone)
                     .and_then(|it| undo_hint(&manifest.target, client, &it, &object))
@@ -216,6 +220,7 @@ pub(super) async fn dry_run_all(
 async fn apply_manifest(
     manifest: &Manifest,
     precondition: Precondition,
+    is_partial: bool,
     client: &Client,
 ) -> Result<(ApplyResult, Option<ApiObject>, ApiObject), Failure> {
     let mut generation = match precondition {
@@ -228,7 +233,7 @@ async fn apply_manifest(
         if *generation.get_or_insert(now) != now {
             break;
         }
-        match create_or_update(manifest, before.as_ref(), client).await {
+        match create_or_update(manifest, before.as_ref(), is_partial, client).await {
             Err(ClientError::Api(ApiError { code: 409, .. })) => {}
             written => {
                 let (result, object) = written?;
@@ -244,6 +249,7 @@ async fn apply_manifest(
 async fn create_or_update(
     manifest: &Manifest,
     before: Option<&ApiObject>,
+    is_partial: bool,
     client: &Client,
 ) -> Result<(ApplyResult, Value), ClientError> {
     let target = &manifest.target;
@@ -253,6 +259,7 @@ async fn create_or_update(
         let created = client.send(Method::POST, &path, JSON, &desired).await?;
         return Ok((ApplyResult::Created, created));
     };
+    let desired = first_half_of_swap(&desired, &before.json).filter(|_| is_partial).unwrap_or(desired);
     let after = client.send(Method::PUT, &format!("{}{query}", target.path()), JSON, &desired).await?;
     let is_unchanged = resource_version(&before.json) == resource_version(&after);
     let result = if is_unchanged { ApplyResult::Unchanged } else { ApplyResult::Changed };

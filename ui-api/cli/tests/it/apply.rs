@@ -118,6 +118,27 @@ async fn port_moves_to_an_earlier_document() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn two_apps_swap_their_addresses() {
+    let server = TestServer::start().await;
+    let addresses = |number: u16| {
+        let mut spec = granted(2220 + number);
+        spec["hostNames"] = json!([format!("app{number}.home.arpa")]);
+        spec["webPort"] = (8090 + number).into();
+        spec
+    };
+    let file = server.file("home.yaml", &(app("a", &addresses(1)) + &app("b", &addresses(2))));
+    assert_eq!(server.run(&["apply", "-f", &file]).await.exit, Exit::Done);
+    server.file("home.yaml", &(app("a", &addresses(2)) + &app("b", &addresses(1))));
+    let output = server.run(&["apply", "-f", &file, "--dry-run"]).await;
+    assert_eq!(output.stdout, "app/a changed (dry run)\napp/b changed (dry run)\n", "{output:?}");
+    assert_eq!(server.run(&["apply", "-f", &file]).await.stdout, "app/a changed\napp/b changed\n");
+    let stored = server.store.get(&Key::new("App", "household", "a")).unwrap();
+    assert_eq!(stored.spec()["hostNames"], json!(["app2.home.arpa"]));
+    assert_eq!(stored.spec()["webPort"], 8092);
+    assert_eq!(stored.spec()["permissions"]["ports"][0]["hostPort"], 2222);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn apply_creates_namespace_before_its_objects() {
     let server = TestServer::start().await;
     std::fs::create_dir(server.folder.path().join("ana")).unwrap();

@@ -61,11 +61,39 @@ impl Applier {
 
     /// Applies objects in their order, and returns the problems of those that could not be applied.
     pub(super) async fn apply_all(&self, mut pending: Vec<&DeclaredObject>) -> Vec<ManifestProblem> {
+        let problems = self.apply_in_passes(&mut pending).await;
+        let halves = Vec::from_iter(pending.iter().filter_map(|declared| declared.begin_swap(&self.store)));
+        if halves.len() < 2 {
+            return problems;
+        }
+        // No object may give up an address for a swap that then fails.
+        let trial = Self::new(&self.store.scratch(), self.options.clone());
+        let remaining = trial.swap_addresses(&halves, pending.clone()).await;
+        if remaining.iter().any(|found| halves.iter().any(|half| found.object.as_ref() == Some(&half.key))) {
+            return problems;
+        }
+        self.swap_addresses(&halves, pending).await
+    }
+
+    async fn swap_addresses(
+        &self,
+        halves: &[DeclaredObject],
+        mut pending: Vec<&DeclaredObject>,
+    ) -> Vec<ManifestProblem> {
+        for half in halves {
+            // If this fails, the whole object is rejected below.
+            self.apply_if_managed(half).await;
+        }
+        self.apply_in_passes(&mut pending).await
+    }
+
+    /// Leaves the rejected objects in `pending`, and returns their problems.
+    async fn apply_in_passes(&self, pending: &mut Vec<&DeclaredObject>) -> Vec<ManifestProblem> {
         let mut problems = Vec::new();
         for _ in 0..MAX_PASSES {
             let mut rejected = Vec::new();
             problems.clear();
-            for &declared in &pending {
+            for &declared in &*pending {
                 let found = self.apply_if_managed(declared).await;
                 if !found.is_empty() {
                     rejected.push(declared);
@@ -75,7 +103,7 @@ impl Applier {
             if rejected.len() == pending.len() {
                 break;
             }
-            pending = rejected;
+            *pending = rejected;
         }
         problems
     }

@@ -71,6 +71,12 @@ impl Declarations {
 }
 
 impl DeclaredObject {
+    /// Returns the object to apply first, if this one may swap an address with another.
+    pub(super) fn begin_swap(&self, store: &Store) -> Option<Self> {
+        let value = hearth_kinds::app::first_half_of_swap(&self.value, &store.get(&self.key)?.to_value())?;
+        Some(Self { key: self.key.clone(), file: self.file.clone(), value, manifest: None })
+    }
+
     /// Adds file and line to a problem.
     pub(super) fn rejection(&self, problem: Problem) -> ManifestProblem {
         let problem = match &self.manifest {

@@ -11,6 +11,7 @@ use hearth_api::validation::identify;
 use hearth_engine::controller::join_problems;
 use hearth_engine::{Key, Store};
 use hearth_kinds::HOUSEHOLD;
+use hearth_kinds::app::first_half_of_swap;
 use hearth_meta::{Problem, Text};
 use hearth_wire::{AccessRequest, ApiError, ApiServer, Caller};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Status;
@@ -48,26 +49,27 @@ pub(super) async fn run(
     }
     let store = access.ok_or_else(|| invalid("it has no writes"))?.store().scratch();
     let copy = StoreCopy { router: hearth_wire::router(api.with_store(store.clone())), store, caller };
-    let (mut results, mut rejections) = (Vec::new(), Vec::new());
-    for _ in 0..MAX_PASSES {
-        let (count, mut rejected) = (pending.len(), Vec::new());
-        rejections.clear();
-        for (index, target, write) in pending {
-            let result = copy.write(index, &target, &write).await?;
+    let mut results = Vec::new();
+    let mut rejections = copy.write_all(&mut pending, &mut results).await?;
+    if pending.len() > 1 {
+        // The rejected objects may swap addresses.
+        for (index, target, write) in &pending {
+            let stored = copy.store.get(&key_of(target)).filter(|_| !write.is_new);
+            let half = stored.and_then(|stored| first_half_of_swap(&write.object, &stored.to_value()));
+            let Some(object) = half else { continue };
+            let result = copy.write(*index, target, &PlannedWrite { is_new: false, object }).await?;
             if result.problems.is_empty() {
-                results.push(result);
-            } else {
-                rejections.push(result);
-                rejected.push((index, target, write));
+                results.push(DryRunResult { is_partial: true, warnings: Vec::new(), ..result });
             }
         }
-        pending = rejected;
-        if pending.len() == count {
-            break;
-        }
+        rejections = copy.write_all(&mut pending, &mut results).await?;
     }
     results.extend(rejections);
     Ok(Json(DryRunReport { results }))
+}
+
+fn key_of(target: &Target) -> Key {
+    Key::new(target.kind.kind, target.namespace.clone().unwrap_or_default(), &target.name)
 }
 
 struct StoreCopy {
@@ -77,6 +79,32 @@ struct StoreCopy {
 }
 
 impl StoreCopy {
+    /// Moves the writes that succeed from `pending` to `results`, and returns the results of the others.
+    async fn write_all(
+        &self,
+        pending: &mut Vec<(usize, Target, PlannedWrite)>,
+        results: &mut Vec<DryRunResult>,
+    ) -> Result<Vec<DryRunResult>, ApiError> {
+        let mut rejections = Vec::new();
+        for _ in 0..MAX_PASSES {
+            let count = pending.len();
+            rejections.clear();
+            for (index, target, write) in std::mem::take(pending) {
+                let result = self.write(index, &target, &write).await?;
+                if result.problems.is_empty() {
+                    results.push(result);
+                } else {
+                    rejections.push(result);
+                    pending.push((index, target, write));
+                }
+            }
+            if pending.len() == count {
+                break;
+            }
+        }
+        Ok(rejections)
+    }
+
     /// # Errors
     /// A refusal that is not about the object's content, such as for a missing permission or a full disk.
     async fn write(
@@ -85,7 +113,7 @@ impl StoreCopy {
         target: &Target,
         write: &PlannedWrite,
     ) -> Result<DryRunResult, ApiError> {
-        let key = Key::new(target.kind.kind, target.namespace.clone().unwrap_or_default(), &target.name);
+        let key = key_of(target);
         let version = || self.store.get(&key).map(|object| object.resource_version());
         let (before, mut object) = (version(), write.object.clone());
         let (method, path) = if write.is_new {
@@ -112,7 +140,7 @@ impl StoreCopy {
             problems =
                 problems_of(head.status, &to_bytes(body, usize::MAX).await.map_err(ApiError::internal)?)?;
         }
-        Ok(DryRunResult { index, is_changed: version() != before, problems, warnings })
+        Ok(DryRunResult { index, is_changed: version() != before, is_partial: false, problems, warnings })
     }
 }
 
