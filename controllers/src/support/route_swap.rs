@@ -14,7 +14,9 @@ pub(crate) async fn release_old_addresses(
 ) -> Result<(), WriteError> {
     let key = declared.key();
     let Some(stored) = store.get(&key).filter(|stored| stored.kind == "Route") else { return Ok(()) };
-    let (Some(old), Some(new)) = (stored.spec_of::<Route>(), declared.spec_of::<Route>()) else { return Ok(()) };
+    let (Some(old), Some(new)) = (stored.spec_of::<Route>(), declared.spec_of::<Route>()) else {
+        return Ok(());
+    };
     let is_given_up = new.port.is_some_and(|port| port != ANY_PORT) && new.port != old.port;
     if is_given_up && old.port.is_some_and(|port| is_declared_by_app(store, port)) {
         // A Route always has a port, so only its deletion frees that port. Its owner then creates it again.
@@ -28,6 +30,7 @@ pub(crate) async fn release_old_addresses(
 
 fn is_declared_by_app(store: &Store, port: i32) -> bool {
     store.list(&Query::of::<App>()).items.iter().filter_map(|app| app.spec_of::<App>()).any(|spec| {
-        spec.web_port == Some(port) || spec.pages.iter().any(|page| page.web_port.map(i32::from) == Some(port))
+        spec.web_port == Some(port)
+            || spec.pages.iter().any(|page| page.web_port.map(i32::from) == Some(port))
     })
 }

@@ -117,7 +117,8 @@ pub(super) async fn apply_manifests(
                 writable.add(before.as_deref(), &object);
                 // Half of a swap cannot be undone alone.
                 let is_swap = results.iter().any(|it| it.is_partial && it.index == planned.index);
-                let can_be_undone = result == ApplyResult::Changed && !manifest.target.kind.is_secret && !is_swap;
+                let can_be_undone =
+                    result == ApplyResult::Changed && !manifest.target.kind.is_secret && !is_swap;
                 if let Some(undo_hint) = before
                     .filter(|_| can_be_undone)
                     .and_then(|it| undo_hint(&manifest.target, client, &it, &object))

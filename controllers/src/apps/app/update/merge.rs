@@ -91,10 +91,10 @@ fn items(list: Option<&Value>) -> &[Value] {
 /// Finds the counterpart of an item in another list. If a name is repeated, the last item counts.
 fn find<'a>(list: Option<&'a Value>, item: &Value) -> Option<&'a Value> {
     let name = name_of(item);
+    // The name of a port or a page is unique. Other grants can be repeated for each service.
+    let is_unique = item.get("containerPort").or_else(|| item.get("port")).is_some();
     let is_same = |other: &&Value| match name {
-        Some(_) => {
-            name_of(other) == name && (item["name"].is_string() || other["service"] == item["service"])
-        }
+        Some(_) => name_of(other) == name && (is_unique || other["service"] == item["service"]),
         None => *other == item,
     };
     items(list).iter().rfind(is_same)
@@ -162,6 +162,12 @@ mod tests {
                 json!({ "ports": [{ "name": "ssh", "containerPort": 2022, "hostPort": 23 }] }),
                 json!({ "ports": [{ "name": "ssh", "containerPort": 22, "hostPort": 22 }] }),
                 json!({ "ports": [{ "name": "ssh", "containerPort": 22, "hostPort": 23 }] }),
+            ],
+            [
+                json!({ "capabilities": [{ "name": "NET_RAW" }, { "name": "SYS_NICE" }] }),
+                json!({ "capabilities": [{ "name": "NET_RAW" }, { "name": "NET_RAW", "service": "db" }] }),
+                json!({ "capabilities": [{ "name": "NET_RAW" }] }),
+                json!({ "capabilities": [{ "name": "NET_RAW" }, { "name": "NET_RAW", "service": "db" }] }),
             ],
             [
                 json!({ "command": "run --new", "entrypoint": ["new"] }),

@@ -284,8 +284,15 @@ pub(in crate::apps::app) fn still_granted(mut kept: Permissions, now: &Permissio
         let now = now.ports.iter().find(is_same)?.clone();
         Some(PortGrant { service: kept.service, container_port: kept.container_port, ..now })
     };
+    // A grant for another service counts only if that service is new to it, because the service may have been renamed.
+    let (folders, devices, capabilities) =
+        (kept.folders.clone(), kept.devices.clone(), kept.capabilities.clone());
     let folder = |kept: FolderGrant| {
-        let mut grants = now.folders.iter().filter(|now| now.folder == kept.folder).peekable();
+        let is_known =
+            |now: &FolderGrant| folders.iter().any(|it| it.folder == now.folder && it.service == now.service);
+        let is_same =
+            |now: &&FolderGrant| now.folder == kept.folder && (now.service == kept.service || !is_known(now));
+        let mut grants = now.folders.iter().filter(is_same).peekable();
         if grants.peek().is_none() {
             // Mount the folder that replaced it, or files that users save there would be lost with the container.
             return now
@@ -298,11 +305,18 @@ pub(in crate::apps::app) fn still_granted(mut kept: Permissions, now: &Permissio
         Some(if is_read_only { FolderGrant { access: FolderAccess::Read, ..kept } } else { kept })
     };
     let device = |kept: DeviceGrant| {
-        let same_path = now.devices.iter().filter(|now| now.path == kept.path);
+        let is_known =
+            |now: &DeviceGrant| devices.iter().any(|it| it.path == now.path && it.service == now.service);
+        let same_path = now
+            .devices
+            .iter()
+            .filter(|now| now.path == kept.path && (now.service == kept.service || !is_known(now)));
         let optional = same_path.min_by_key(|now| now.service != kept.service)?.optional;
         Some(DeviceGrant { optional, ..kept })
     };
-    kept.capabilities.retain(|kept| now.capabilities.iter().any(|now| now.name == kept.name));
+    kept.capabilities.retain(|kept| {
+        now.capabilities.iter().any(|now| now == kept || now.name == kept.name && !capabilities.contains(now))
+    });
     Permissions {
         internet: now.internet,
         lan: now.lan || now.host_network && !kept.host_network,
@@ -334,6 +348,26 @@ mod tests {
         ] {
             assert_eq!(still_granted(read(&kept), &read(&now)).reaches_lan(), expected, "{kept} {now}");
         }
+    }
+
+    #[test]
+    fn revoking_a_grant_of_one_service_takes_effect() {
+        let with = |services: &[&str]| {
+            let each = |mut grant: Value| {
+                Vec::from_iter(services.iter().map(|service| {
+                    grant["service"] = (*service).into();
+                    grant.clone()
+                }))
+            };
+            let permissions = json!({
+                "folders": each(json!({ "folder": "photos", "path": "/photos" })),
+                "devices": each(json!({ "path": "/dev/dri" })),
+                "capabilities": each(json!({ "name": "NET_RAW" })),
+            });
+            serde_json::from_value(permissions).unwrap()
+        };
+        assert_eq!(still_granted(with(&["web", "worker"]), &with(&["web"])), with(&["web"]));
+        assert_eq!(still_granted(with(&["web"]), &with(&["renamed"])), with(&["web"]));
     }
 
     #[test]
