@@ -1,7 +1,14 @@
 import { expect, test } from 'vitest';
-import { keepsLetters } from './account-name';
+import { pathName } from './account-name';
 
-test('a name that would lose its letters is recognized', () => {
-  const names = ['Größe 2', 'Vidéos', 'Фото', 'Фото 2', '写真', '--'];
-  expect(names.filter(keepsLetters)).toEqual(['Größe 2', 'Vidéos']);
+test.each([
+  ['Größe 2', 'grosse-2'],
+  ['Фото 2', 'foto-2'],
+  ['Фильмы', 'filmy'],
+  ['Αρχείο', 'archeio'],
+  ['Łódź', 'lodz'],
+  ['写真 2', ''],
+  ['--', ''],
+])('the name %s is spelled "%s" in a path', (name, expected) => {
+  expect(pathName(name)).toBe(expected);
 });

@@ -6,7 +6,7 @@ import { RequestError } from '../../api/errors';
 import type { Subject } from '../../api/overview';
 import { type Drive, driveName, type Partition } from '../../api/storage';
 import { subjectName } from '../../components/issue-words';
-import { accountName, keepsLetters } from '../../lib/account-name';
+import { pathName } from '../../lib/account-name';
 import { bytes } from '../../lib/format';
 import { t } from '../../texts/texts';
 import { Field } from '../../ui/field';
@@ -62,13 +62,14 @@ export function DriveFacts({ drive }: { drive: Drive }) {
 
 /** Turns the typed name into one that fits into a path. Throws a problem for `NameField` if letters would be lost. */
 export function diskNameOf(typed: string): string {
-  if (keepsLetters(typed)) return accountName(typed);
+  const name = pathName(typed);
+  if (name) return name;
   throw new RequestError(422, t.drives.badName, 'Invalid', [{ field: 'metadata.name', message: t.drives.badName }]);
 }
 
 export function NameField({ problem, initial }: { problem?: string; initial?: string | null }) {
   const [typed, setTyped] = useState(initial ?? '');
-  const name = keepsLetters(typed) && accountName(typed);
+  const name = pathName(typed);
   return (
     <Field
       {...VERBATIM}
