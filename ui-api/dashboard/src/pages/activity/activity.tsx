@@ -13,7 +13,16 @@ import { Button } from '../../ui/button';
 import { Choice } from '../../ui/field';
 import { Empty, Failure, Loading } from '../../ui/states';
 import { Time } from '../../ui/time';
-import { type Entry, entriesOfEvent, entriesOfProblem, entryOfChange, type Filter, isByUser, nameKey } from './entries';
+import {
+  type Entry,
+  entriesOfEvent,
+  entriesOfProblem,
+  entryOfChange,
+  type Filter,
+  isByUser,
+  nameKey,
+  subjectOf,
+} from './entries';
 import './activity.css';
 
 const texts = t.pages.activity;
@@ -32,9 +41,13 @@ export default function ActivityPage() {
   const [limit, setLimit] = useState(PAGE);
   useTitle(texts.title);
   if (!isComplete || isPending || problems.isPending) return <Loading lines={8} />;
-  const changes =
-    data?.pages.flatMap(({ items }) => items.filter(isByUser).map((change) => entryOfChange(change, apps, names))) ??
-    [];
+  const history = data?.pages.flatMap(({ items }) => items) ?? [];
+  // The entry of a revoked link doesn't have its path, but the earlier entries do.
+  for (const change of history.toReversed()) {
+    const subject = subjectOf(change, apps, names);
+    if (subject) names.set(nameKey(change.object), subject);
+  }
+  const changes = history.filter(isByUser).map((change) => entryOfChange(change, apps, names));
   const hasOlderChanges = hasNextPage && filter !== 'problems';
   // Older events wait for the changes of their time, so that the list has no gaps.
   const oldest = hasOlderChanges ? Date.parse(changes.at(-1)?.at ?? '') || 0 : 0;

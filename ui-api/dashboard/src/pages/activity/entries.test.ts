@@ -6,11 +6,24 @@ import { entriesOfProblem, entryOfChange, nameKey } from './entries';
 const names = new Map([
   ['anna', 'Anna Müller'],
   [nameKey({ kind: 'BackupTarget', name: 'usb' }), 'Blue drive'],
+  [nameKey({ kind: 'ShareLink', name: 'known' }), 'map.pdf'],
 ]);
 const at = '2026-03-01T12:00:00Z';
 
+function toDifference(text: string) {
+  const [field, desired = 'true'] = text.split('=');
+  return { field, desired } as Difference;
+}
+
 test.each([
   ['create', 'Restore', 'restore-6535f', 'started a restore'],
+  ['create', 'Restore', 'restore-6535f', 'started restoring Jellyfin', 'spec.item=app/jellyfin'],
+  ['create', 'Restore', 'restore-6535f', 'started restoring the folder Photos', 'spec.item=folder/photos'],
+  ['create', 'Restore', 'restore-6535f', 'started a restore', 'spec.item=home'],
+  ['create', 'ShareLink', 'new', 'added the share link for sea.jpg', 'spec.share=photos spec.path=2024/sea.jpg'],
+  ['create', 'ShareLink', 'new', 'added the share link for Photos', 'spec.share=photos spec.path='],
+  ['delete', 'ShareLink', 'known', 'removed the share link for map.pdf'],
+  ['delete', 'ShareLink', 'old', 'removed a share link'],
   ['create', 'Erasure', 'tank', 'requested a disk erase'],
   ['delete', 'Secret', 'diary-registry', 'removed the stored credentials diary-registry'],
   ['create', 'App', 'jellyfin', 'installed Jellyfin'],
@@ -30,7 +43,7 @@ test.each([
     source: 'api',
     generation: 1,
     resourceVersion: '1',
-    differences: fields ? fields.split(' ').map((field) => ({ field, desired: 'true' }) as Difference) : [],
+    differences: fields ? fields.split(' ').map(toDifference) : [],
   };
   expect(entryOfChange(change, [], names).sentence).toBe(`Anna Müller ${expected}`);
 });

@@ -1,7 +1,7 @@
 /** Changes, events and problems as the sentences of Activity. Pure. */
 import type { Difference, HomeChange } from '../../api/history';
 import type { Problem } from '../../api/problems';
-import type { App, Event } from '../../api/resources';
+import { type App, type Event, HOUSEHOLD } from '../../api/resources';
 import { list } from '../../components/issue-words';
 import { authorName, describeChange, listFields, type Names } from '../../kinds/app/changes';
 import { describeEvent, isNotable } from '../../kinds/app/events';
@@ -58,6 +58,19 @@ function nameOf(object: Reference, apps: App[], names: Names): string {
   return objectName(kind, kind === 'Shortcut' ? name.replace(GENERATED, '') : name, given);
 }
 
+/** The file of a share link, or the item of a restore. Only the entry that creates either has the whole spec. */
+export function subjectOf({ object, differences }: HomeChange, apps: App[], names: Names): string | undefined {
+  const read = (name: string) => differences.find(({ field }) => field === `spec.${name}`)?.desired ?? '';
+  if (object.kind === 'ShareLink') {
+    const share = read('share') && nameOf({ ...object, kind: 'Share', name: read('share') }, apps, names);
+    return read('path').split('/').at(-1) || share || undefined;
+  }
+  if (object.kind !== 'Restore') return undefined;
+  const [kind, ...rest] = read('item').split('/');
+  const [name, namespace = HOUSEHOLD] = rest.toReversed();
+  return name && thingOf({ kind: kind === 'app' ? 'App' : 'Folder', namespace, name }, apps, names);
+}
+
 /** What was changed, as a part of a sentence. */
 function thingOf(object: Reference, apps: App[], names: Names): string {
   const [, owner] = object.name.match(/^(.+)-secrets$/) ?? [];
@@ -76,9 +89,11 @@ function sentenceOf(change: HomeChange, apps: App[], names: Names): string {
   if (verb === 'update' && object.kind === 'User' && user === name) return describeChange(change, names);
   if (verb === 'update' && ['App', 'User'].includes(object.kind))
     return texts.about(name, describeChange(change, names));
+  const subject = subjectOf(change, apps, names) ?? names.get(nameKey(object));
+  if (object.kind === 'Restore' && verb === 'create' && subject) return texts.startedRestoring(user, subject);
   const started = verb === 'create' && !isBack && texts.started[object.kind];
   if (started) return started(user, name);
-  const thing = thingOf(object, apps, names);
+  const thing = object.kind === 'ShareLink' && subject ? texts.linkTo(subject) : thingOf(object, apps, names);
   const fields = verb === 'update' && !isBack && object.kind !== 'Secret' ? change.differences : [];
   const ejection = fields.find(({ field }) => field === 'spec.ejected');
   if (ejection) return (ejection.desired === 'true' ? texts.ejected : texts.remounted)(user, thing);

@@ -10,6 +10,8 @@ export const happened: Translation['happened'] = {
   broughtBack: (user, thing) => `${user} hat ${thing} wiederhergestellt`,
   about: (name, sentence) => `${name}: ${sentence}`,
   passwordsOf: (app) => `die Passwörter von ${app}`,
+  linkTo: (name) => `den Freigabelink für ${name}`,
+  startedRestoring: (user, name) => `${user} hat die Wiederherstellung von ${name} gestartet`,
   solved: (time, title) => `Behoben (Dauer: ${time}): ${title}`,
   affected: (names) => `Betroffen: ${names}.`,
   setting: 'eine Einstellung',

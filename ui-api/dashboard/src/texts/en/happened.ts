@@ -9,6 +9,8 @@ export const happened = {
   broughtBack: (user: string, thing: string) => `${user} restored ${thing}`,
   about: (name: string, sentence: string) => `${name}: ${sentence}`,
   passwordsOf: (app: string) => `the passwords for ${app}`,
+  linkTo: (name: string) => `the share link for ${name}`,
+  startedRestoring: (user: string, name: string) => `${user} started restoring ${name}`,
   solved: (time: string, title: string) => `Resolved after ${time}: ${title}`,
   affected: (names: string) => `Affected: ${names}.`,
   setting: 'a setting',

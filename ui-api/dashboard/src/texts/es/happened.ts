@@ -10,6 +10,8 @@ export const happened: Translation['happened'] = {
   broughtBack: (user, thing) => `${user} restauró ${thing}`,
   about: (name, sentence) => `${name}: ${sentence}`,
   passwordsOf: (app) => `las contraseñas de ${app}`,
+  linkTo: (name) => `el enlace compartido de ${name}`,
+  startedRestoring: (user, name) => `${user} empezó a restaurar ${name}`,
   solved: (time, title) => `Resuelto tras ${time}: ${title}`,
   affected: (names) => `Afectó a ${names}.`,
   setting: 'un ajuste',

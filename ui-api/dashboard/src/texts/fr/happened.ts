@@ -10,6 +10,8 @@ export const happened: Translation['happened'] = {
   broughtBack: (user, thing) => `${user} a restauré ${thing}`,
   about: (name, sentence) => `${name} : ${sentence}`,
   passwordsOf: (app) => `les mots de passe de ${app}`,
+  linkTo: (name) => `le lien de partage de ${name}`,
+  startedRestoring: (user, name) => `${user} a lancé la restauration de ${name}`,
   solved: (time, title) => `Résolu après ${time} : ${title}`,
   affected: (names) => `Cela a concerné ${names}.`,
   setting: 'un réglage',
