@@ -44,9 +44,13 @@ test('an app is installed from a pasted file, stopped, and removed', async ({ pa
   await page.getByRole('menuitem', { name: t.app.menu.stop }).click();
   await expect(tile).toContainText(t.app.states.stopped.short);
 
+  await page.goto('/apps/household/notes');
   await page.getByRole('button', { name: t.home.moreFor('Notes') }).click();
   await page.getByRole('menuitem', { name: t.app.menu.remove }).click();
   await page.getByRole('button', { name: t.app.remove.action('Notes') }).click();
+  await expect(page.getByText(t.app.remove.done('Notes'))).toBeVisible();
+  await page.getByRole('main').getByRole('link', { name: t.shell.goHome }).click();
+  await expect(page.getByRole('button', { name: t.home.moreFor('Paperless') })).toBeVisible();
   await expect(tile).toHaveCount(0);
   await page.getByRole('link', { name: t.shell.store }).first().click();
   await expect(page.getByRole('heading', { name: t.add.removed.title })).toBeInViewport();

@@ -116,6 +116,7 @@ test('an app comes back as a copy and in its place', async ({ ownHome }) => {
   await follow(page, t.backups.target.restore);
   await press(page, t.backups.restore.action('Notes'));
   await expect(page.getByRole('dialog')).toContainText(defined(t.backups.restore.consequences.inPlace[2]));
+  await expect(page.getByRole('dialog')).not.toContainText(/is removed|added since .* kept/);
   await page
     .getByRole('dialog')
     .getByRole('button', { name: t.backups.restore.action('Notes') })
