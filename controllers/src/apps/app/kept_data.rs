@@ -156,7 +156,8 @@ impl AppController {
         removed.attach(&self.store).await.map_err(write_failed)?;
         removed.allow_declared_version(&self.store).await.map_err(step_error)?;
 
-        let kept = removed.record.app.spec_of::<App>().cloned();
+        let kept = removed.record.restrict_users(&self.store, &removed.record.app).await;
+        let kept = kept.map_err(write_failed)?.spec_of::<App>().cloned();
         let other_node = (node != node_of(&desired.object.metadata)).then_some(node);
         let generation = desired.object.metadata.generation;
         let continue_with_data = move |stored: &Object| {

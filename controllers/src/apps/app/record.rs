@@ -9,7 +9,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use hearth_engine::{Key, Object, Store};
+use hearth_engine::{Key, Object, Store, WriteError};
 use hearth_kinds::container::{EnvVar, MountedFile};
 use hearth_kinds::core::Namespace;
 use hearth_kinds::kind::AppPart;
@@ -21,6 +21,7 @@ use serde_json::{Map, Value, json};
 
 use super::observe::Files;
 use super::update::journal::is_journal_file;
+use crate::support::former_users::{UnknownUsers, remove_former_users};
 
 /// Path of the record in the instance folder.
 pub const RECORD: &str = ".hearth/app.json";
@@ -68,6 +69,15 @@ impl Record {
         let mut children = parts.map(|child| parse_child(child, &app)).collect::<Result<Vec<_>, _>>()?;
         children.sort_by_key(|child| recorded_part(child).map(|part| part.restore_order));
         Ok(Self { app, lineage, namespace_uid, is_deleted, children })
+    }
+
+    /// Returns `app`, which is a version of this record's App, without access for the users who were deleted since.
+    ///
+    /// # Errors
+    /// If the audit log cannot be read.
+    pub async fn restrict_users(&self, store: &Store, app: &Object) -> Result<Object, WriteError> {
+        let unknown = if self.is_deleted { UnknownUsers::Remove } else { UnknownUsers::Keep };
+        remove_former_users(store, app, unknown).await
     }
 
     /// Name and key of the secrets that the App and its containers use.

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use hearth_backends::volumes::DataDir;
 use hearth_simulation::crash::{Change, CrashPoint, for_each_crash};
 use hearth_simulation::settle::key;
 use serde_json::json;
@@ -11,6 +12,7 @@ use super::{
     restore_ledger, status, succeed, target, wait_until, wait_until_ready,
 };
 use crate::manifests::{app, object, secret, with};
+use crate::restored_store::replace_store;
 use crate::simulation::Simulation;
 use crate::updates::ledger::NEW;
 
@@ -41,8 +43,14 @@ fn server_restore_keeps_the_newer_kept_data() {
     assert_eq!(read_state(&simulation, "ledger"), ("changed".into(), NEW));
 }
 
-/// Backs up an app with a password and a note, and removes it after the note has changed.
-fn back_up_and_remove(simulation: &mut Simulation, namespace: &str) -> hearth_backends::volumes::DataDir {
+fn back_up_and_remove(simulation: &mut Simulation, namespace: &str) -> DataDir {
+    let rows = back_up_and_change(simulation, namespace);
+    remove(simulation, &format!("{namespace}/wiki"));
+    rows
+}
+
+/// Backs up an app with a password and a note, and then changes the note.
+fn back_up_and_change(simulation: &mut Simulation, namespace: &str) -> DataDir {
     let web = json!({ "image": "registry.home/wiki:1", "expose": ["8080"], "volumes": ["./rows:/rows"], "environment": { "DOOR": "${DOOR}" } });
     let value = json!({ "name": "DOOR", "valueFrom": { "secretKeyRef": { "name": "door", "key": "word" } } });
     let wiki = with(app("wiki", &json!({ "web": web })), &json!({ "values": [value] }));
@@ -57,7 +65,6 @@ fn back_up_and_remove(simulation: &mut Simulation, namespace: &str) -> hearth_ba
     simulation.machine.write_data(&rows, NOTE, "saved");
     succeed(simulation, &backup("first"));
     simulation.machine.write_data(&rows, NOTE, "changed");
-    remove(simulation, &name);
     rows
 }
 
@@ -91,6 +98,68 @@ fn later_user_of_the_same_name_gets_nothing() {
     assert!(status(&simulation, "App", "ben/wiki").is_null());
     assert!(simulation.store().get(&key("Secret", "ben/door")).is_none());
     assert_eq!(simulation.machine.read_data(&rows)[NOTE], "changed");
+}
+
+#[test]
+fn later_user_gets_no_access_to_a_returning_app() {
+    let shared = with(
+        app(
+            "wiki",
+            &json!({ "web": { "image": "registry.home/wiki:1", "expose": ["8080"], "volumes": ["./rows:/rows"] } }),
+        ),
+        &json!({ "access": { "who": "People", "people": ["anna", "ben"], "setup": { "by": "ben", "done": true } } }),
+    );
+    for way in ["manifest", "backup and kept data", "backup"] {
+        let mut simulation = Simulation::new(62);
+        simulation.start();
+        let policy = if way == "backup" { "Delete" } else { "Retain" };
+        let mut wiki = with(shared.clone(), &json!({ "dataPolicy": policy }));
+        let [anna, ben] = ["anna", "ben"].map(|name| object("User", name, &json!({})));
+        for manifest in [&anna, &ben, &wiki, &target()] {
+            simulation.apply(manifest);
+        }
+        wait_until_ready(&mut simulation, "wiki");
+        succeed(&mut simulation, &backup("first"));
+        remove(&mut simulation, "wiki");
+        simulation.delete("User", "/ben");
+        wait_until(&mut simulation, "the deletion", |it| it.store().get(&key("User", "/ben")).is_none());
+        simulation.apply(&ben);
+        if way == "manifest" {
+            wiki["spec"].as_object_mut().unwrap().remove("access");
+            simulation.apply(&wiki);
+        } else {
+            succeed(&mut simulation, &restore("back", json!({ "item": "app/wiki" })));
+        }
+        wait_until_ready(&mut simulation, "wiki");
+        let wiki = simulation.store().get(&key("App", "wiki")).unwrap();
+        let access = &wiki.spec()["access"];
+        assert!(access["people"] == json!(["anna"]) && access["setup"]["by"].is_null(), "{way}: {access}");
+    }
+}
+
+#[test]
+fn app_missing_from_the_database_is_restored() {
+    let mut base = Simulation::new(63);
+    base.start();
+    base.apply(&target());
+    succeed(&mut base, &backup("empty"));
+    base.crash();
+    let (mut simulation, older) = (base.fork(63), base.fork(63));
+    simulation.start();
+    let rows = back_up_and_change(&mut simulation, "household");
+    simulation.crash();
+    replace_store(&simulation, &older);
+    simulation.start();
+    simulation.wait(Duration::from_mins(1)).unwrap();
+    let store = simulation.store();
+    let approval = simulation.spawn(async move { store.accept("admin").await });
+    simulation.join(approval).unwrap();
+    simulation.engine().reconcile_all();
+
+    succeed(&mut simulation, &restore("back", json!({ "item": "app/wiki" })));
+    wait_until_ready(&mut simulation, "wiki");
+    assert_eq!(simulation.machine.read_data(&rows)[NOTE], "saved");
+    assert!(simulation.store().all().iter().any(|it| it.kind == "Snapshot" && it.name().contains("restore")));
 }
 
 #[test]

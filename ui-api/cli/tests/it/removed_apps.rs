@@ -3,7 +3,8 @@
 use hearth_backends::Volumes as _;
 use hearth_backends::volumes::DataDir;
 use hearth_cli::exit::Exit;
-use hearth_engine::Key;
+use hearth_engine::{Key, Object, WriteOptions};
+use serde_json::json;
 
 use super::full_server::FullServer;
 
@@ -127,5 +128,37 @@ async fn dry_run_and_restore_agree_about_a_removed_app() {
     assert!(server.running.store.get(&Key::new("App", "household", "notes")).is_none());
     assert!(run(&server, "backup restore notes --yes").await.contains("kept as snapshot"));
     assert_is_back(&server, &data_dir, 1).await;
+    server.running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn deleted_user_is_not_listed_when_the_app_returns() {
+    let server = FullServer::start().await;
+    let project = tempfile::tempdir().unwrap();
+    let file = project.path().join("compose.yaml");
+    std::fs::write(&file, compose(1)).unwrap();
+    let install = format!("install {} --name notes --yes", file.display());
+    let user = |name: &str| {
+        format!("{{ apiVersion: hearth.dev/v1, kind: User, metadata: {{ name: {name} }}, spec: {{}} }}")
+    };
+    let store = &server.running.store;
+    let key = Key::new("App", "household", "notes");
+    apply(&server, &user("anna")).await;
+    run(&server, &install).await;
+    for (name, way_back) in [("ben", "configuration adopt app/notes"), ("cleo", install.as_str())] {
+        apply(&server, &user(name)).await;
+        let share = move |stored: &Object| {
+            let (mut app, mut spec) = (stored.clone(), stored.spec().clone());
+            spec["access"] = json!({ "who": "People", "people": ["anna", name], "setup": { "done": true } });
+            app.body.insert("spec".into(), spec);
+            Ok(app)
+        };
+        store.update(&key, &WriteOptions::controller("test"), share).await.unwrap();
+        run(&server, "wait app/notes --for=Ready --timeout 60s").await;
+        run(&server, "uninstall notes").await;
+        run(&server, &format!("delete user/{name} --yes")).await;
+        run(&server, way_back).await;
+        assert_eq!(store.get(&key).unwrap().spec()["access"]["people"], json!(["anna"]), "{way_back}");
+    }
     server.running.stop().await;
 }

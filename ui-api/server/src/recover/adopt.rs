@@ -166,10 +166,11 @@ impl Adoption<'_> {
         app: &AdoptableApp<'_>,
         inventory: &Inventory,
     ) -> Result<Vec<String>, Text> {
-        let (record, left_out) = match self.node {
+        let (mut record, left_out) = match self.node {
             MAIN => (app.record.clone(), None),
             node => joined::confine(self.store, app.record, node).map_err(Text::detail)?,
         };
+        record.app = record.restrict_users(self.store, &record.app).await.map_err(Text::detail)?;
         self.claim_resources(app, &app.record.children, inventory).await?;
         let restored = restore(self.store, &record, &self.options).await.map_err(Text::detail)?;
         Ok(restored.problems.into_iter().chain(left_out).collect())

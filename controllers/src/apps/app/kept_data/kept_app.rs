@@ -109,7 +109,7 @@ impl KeptApp {
         Ok(())
     }
 
-    /// Creates `app`, which has the removed app's UID, with the kept data.
+    /// Creates `app`, which has the removed app's UID, with the kept data. Users who were deleted since get no access.
     ///
     /// # Errors
     /// Those of [`Self::attach`], or why the App is rejected.
@@ -120,6 +120,7 @@ impl KeptApp {
         options: &WriteOptions,
     ) -> Result<(), WriteError> {
         self.attach(store).await?;
+        let app = self.record.restrict_users(store, &app).await?;
         store.restore(app, options).await?;
         // The spec may no longer declare some of the data, which must still be backed up and moved with the app.
         for part in Vec::from_iter(self.record.children.iter().filter(|part| self.has_data(part))) {

@@ -221,23 +221,33 @@ pub(super) async fn check_new(
     // Without its record it is on the Disk of an earlier installation, and cannot be adopted.
     let is_recorded = backends.instance_files.load_files(app.uid()).await?.is_some();
     let is_at_home = backends.moves.find_placement(app.uid()).await?.place.disk().is_none();
-    for path in description.paths(DataClass::State).into_iter().filter(|_| is_recorded || is_at_home) {
-        // That State may be newer, and without an App no Snapshot could bring it back.
-        if matches!(
-            backends.volumes.inspect(&DataDir { instance: app.uid().to_owned(), path }).await?,
-            DataDirState::Present(_)
-        ) {
-            let Key { namespace, name, .. } = app.key();
-            let command = format!("hearth configuration adopt app/{namespace}/{name}");
-            return Err(text!(
+    // That State may be newer, and without an App no Snapshot could bring it back.
+    if (is_recorded || is_at_home) && has_state(backends, app.uid(), description).await? {
+        let Key { namespace, name, .. } = app.key();
+        let command = format!("hearth configuration adopt app/{namespace}/{name}");
+        return Err(text!(
                 AdoptSurvivingAppFirst,
                 "The app's data is still on this machine, but the app is missing from the configuration database; recover the app \
                  with `{command}`, then restore it"
             )
             .into());
-        }
     }
     Ok(app.uid().to_owned())
+}
+
+/// Whether the machine has any of the backed-up State directories of the App with the UID `instance`.
+pub(super) async fn has_state(
+    backends: &Backends,
+    instance: &str,
+    description: &Description,
+) -> Result<bool, Halt> {
+    for path in description.paths(DataClass::State) {
+        let data_dir = DataDir { instance: instance.to_owned(), path };
+        if matches!(backends.volumes.inspect(&data_dir).await?, DataDirState::Present(_)) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// The marker that a data directory must have. A directory that has lost it gets it back.

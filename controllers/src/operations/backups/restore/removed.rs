@@ -1,5 +1,6 @@
-//! Restores an app that was removed with its data kept. The app first comes back as it was, like any removed app. The
-//! backup is then restored over it, so the kept data becomes a Snapshot that a user can roll back to.
+//! Restores an app whose data is still on its machine, because the app was removed with its data kept, or is missing
+//! from an older or new configuration database. The app first comes back as it was, like any removed app. The backup is
+//! then restored over it, so the kept data becomes a Snapshot that a user can roll back to.
 //!
 //! A full server restore replaces nothing, so it ends after the first part. The dry run makes the same checks as the
 //! restore, in [`check_restore`].
@@ -14,7 +15,7 @@ use hearth_kinds::{App, Restore};
 use hearth_meta::node::MAIN;
 use hearth_meta::{Summary, Text, text};
 
-use super::{app, copy, lost_disks, machine, revoked, secrets, storage};
+use super::{app, copy, lost_disks, machine, revoked, secrets, storage, survivor};
 use crate::apps::app::{KeptApp, check_kept_passwords, has_kept_data};
 use crate::operations::backups::BackupContext;
 use crate::operations::backups::description::Description;
@@ -40,6 +41,12 @@ pub(super) async fn bring_back(
     }
     let (store, item) = (&home.store, phase.item.item.clone());
     if let Some((kept, mut app)) = find(store, &*home.machines, restore, (&item, description)).await? {
+        if !kept.record.is_deleted {
+            let saved = app::read(restore, &phase.item, description)?;
+            survivor::check_not_moved(home, &saved, &mut phase.item).await?;
+            // Its containers may still be running.
+            survivor::reserve_uids(home, &app, MAIN).await?;
+        }
         for secret in secrets::list_saved(description, &app.key().namespace) {
             if store.get(&secret.key()).is_none() {
                 store.create(secret, &write_options()).await?;
@@ -87,10 +94,16 @@ async fn find(
     }
     let backends = machines.backends(&node)?;
     let kept = KeptApp::load(&backends, &node, saved.uid()).await.map_err(Halt::for_item_only)?;
-    let Some(kept) = kept.filter(|it| it.record.is_deleted && it.record.app.key() == saved.key()) else {
-        return Ok(None);
+    let Some(kept) = kept.filter(|it| it.record.app.key() == saved.key()) else { return Ok(None) };
+    let has_data = if kept.record.is_deleted {
+        has_kept_data(&backends, &kept.record).await?
+    } else {
+        // `survivor` handles an app that kept running on a joined machine.
+        node == MAIN
+            && !machine::is_recovery(restore)
+            && app::has_state(&backends, saved.uid(), description).await?
     };
-    if !has_kept_data(&backends, &kept.record).await? {
+    if !has_data {
         return Ok(None);
     }
     kept.check_owner(store).await?;

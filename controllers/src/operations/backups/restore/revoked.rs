@@ -13,6 +13,7 @@ use hearth_meta::{Text, text};
 use super::copy;
 use crate::operations::backups::description::Description;
 use crate::operations::backups::procedure::{Halt, write_options};
+use crate::support::former_users::{UnknownUsers, remove_former_users};
 use crate::support::revocations::{is_machine_key, limit_after_deletion, restrict, stop_instead};
 
 /// Reduces the backed-up app's access to what the app has now, or had when it was deleted. If this server never had the
@@ -27,6 +28,7 @@ pub(super) async fn restrict_app(
     let (Some(saved), Some(kind), false) = (saved, store.kind("App"), restore.spec.test) else {
         return Ok(());
     };
+    *saved = remove_former_users(store, saved, UnknownUsers::Keep).await?;
     let later = match store.get(&saved.key()) {
         Some(live) if copy::is_copy(restore) => Object::clone(&live),
         // A restore in place changes none of the app's settings.
@@ -34,7 +36,7 @@ pub(super) async fn restrict_app(
         None => {
             let backed_up = || newest?.objects.iter().find(|object| object.is::<App>()).cloned();
             let Some(last) = find_last(store, saved).await?.or_else(backed_up) else { return Ok(()) };
-            last
+            remove_former_users(store, &last, UnknownUsers::Keep).await?
         }
     };
     let restricted = restrict(kind, saved, &later, store.clock().now());

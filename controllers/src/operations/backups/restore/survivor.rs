@@ -59,7 +59,11 @@ async fn find_record(home: &BackupContext, instance: &str) -> Result<Option<Reco
 
 /// Refuses to restore an app on one machine if it has moved to another since the backup. A machine that doesn't respond
 /// may be lost too, so it only causes a note.
-async fn check_not_moved(home: &BackupContext, saved: &Restored, item: &mut ItemStatus) -> Result<(), Halt> {
+pub(super) async fn check_not_moved(
+    home: &BackupContext,
+    saved: &Restored,
+    item: &mut ItemStatus,
+) -> Result<(), Halt> {
     let generation = |record: Option<Record>| record?.app.metadata.generation;
     let at_backup = generation(saved.files.get(RECORD).and_then(|bytes| Record::parse(bytes).ok()));
     let (machines, mut unreachable) = (home.store.list(&Query::of::<Machine>()).items, Vec::new());
@@ -126,7 +130,7 @@ fn is_part(key: &Key, app: &Object) -> bool {
 }
 
 /// Those of the app's resources, and of the database servers of its machine.
-async fn reserve_uids(home: &BackupContext, app: &Object, node: &str) -> Result<(), Halt> {
+pub(super) async fn reserve_uids(home: &BackupContext, app: &Object, node: &str) -> Result<(), Halt> {
     let (store, backends, mut uids) = (&home.store, &home.backends, Vec::new());
     let is_of_server = |key: &Key| key.namespace == SYSTEM && key.name.contains(&format!("-on-{node}"));
     let (containers, networks) = (backends.containers.list(None).await?, backends.networks.list().await?);

@@ -207,7 +207,16 @@ impl Observer<'_> {
         let mut instances = self.list_kept_instances(backends, &observed.name).await?;
         observed.kept_instances = instances.iter().map(|instance| instance.name.clone()).collect();
         instances.sort_by_key(|instance| instance.valid_record()?.app.metadata.creation_timestamp.clone());
-        observed.removed = instances.iter().rev().find_map(|instance| removed_app(instance, source));
+        let newest = instances
+            .iter()
+            .rev()
+            .find_map(|instance| Some((instance.valid_record()?, removed_app(instance, source)?)));
+        if let Some((record, mut removed)) = newest {
+            let app = record.restrict_users(self.store, &record.app).await;
+            let app = app.context("checking the users of the removed app")?;
+            removed.spec.access = app.spec_of::<App>().and_then(|spec| spec.access.clone());
+            observed.removed = Some(removed);
+        }
         observed.has_unrelated_data = observed.removed.is_none() && !instances.is_empty();
         if let Some(name) = &source.image_based_name
             && observed.removed.is_none()
