@@ -7,7 +7,6 @@ const ENGLISH =
 
 export async function expectNoEnglish(part: Locator, place: string): Promise<void> {
   await expect(part.locator('[aria-busy=true]')).toHaveCount(0);
-  // biome-ignore lint/performance/useDomNodeTextContent: only what is shown counts
   const lines = (await part.innerText()).split('\n');
   // Commands and paths are the same in every language.
   const words = (line: string) => line.replace(/`[^`]*`|\bhearth [a-z].*|\S*\/\S+/g, '');

@@ -37,7 +37,6 @@ const FOR_ADMINS = ['/people', '/people/zoe', '/backups', '/disks', '/usage', '/
 
 async function expectPlainWords(part: Locator, place: string): Promise<void> {
   await expect(part.locator('[aria-busy=true]')).toHaveCount(0);
-  // biome-ignore lint/performance/useDomNodeTextContent: only what is shown counts
   const lines = (await part.innerText()).split('\n');
   const found = Object.entries(MACHINE_TEXT).flatMap(([what, pattern]) =>
     lines.filter((line) => pattern.test(line)).map((line) => `${what}: ${line}`),

@@ -1,34 +1,26 @@
 // Writes src/api/generated/ from `schemas/`, which the Rust types generate. `--check` only reports whether it is up to date.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import openapi, { astToString } from 'openapi-typescript';
-import ts from 'typescript';
+import { compile } from 'json-schema-to-typescript';
 
 const folder = new URL('../../../schemas/', import.meta.url);
 const read = (path, adapt) => JSON.parse(readFileSync(new URL(path, folder), 'utf8'), adapt);
 const list = (path) => readdirSync(new URL(path, folder)).filter((name) => name.endsWith('.json'));
 
 /** A schema that stands for a TypeScript type. */
-const named = (type, description) => ({ type: 'object', 'x-type': type, description });
+const named = (type, description) => ({ tsType: type, description });
 const objectOf = (fields) => ({
   type: 'object',
   properties: Object.fromEntries(fields.map(({ name, schema }) => [name, schema])),
   required: fields.filter(({ required = true }) => required).map(({ name }) => name),
 });
 
-/** Returns an interface with one field for each schema. Comments keep only the description. */
-async function interfaceOf(name, version, schemas) {
-  const document = { openapi: version, info: { title: 'Hearth', version: 'v1' }, components: { schemas } };
-  const transform = (schema) => schema['x-type'] && ts.factory.createTypeReferenceNode(schema['x-type']);
-  const text = astToString(
-    await openapi(document, { defaultNonNullable: false, emptyObjectsUnknown: true, transform }),
-  );
-  const fields = text.match(/^ {4}schemas: \{\n(.*?)^ {4}\};/ms)[1].replace(/^( *)\/\*\*(.*?)\*\/\n/gms, shorten);
-  return `export interface ${name} {\n${fields.replace(/^ {4}/gm, '')}}\n`;
-}
-
-function shorten(_, indent, comment) {
-  const description = comment.match(/@description (.*?)(?:\n *\* @|$)/s)?.[1];
-  return description ? `${indent}/** ${description.replace(/\s*\n *\*?\s*/g, ' ').trim()} */\n` : '';
+/** Returns an interface with one field for each schema. */
+async function interfaceOf(name, schemas) {
+  const schema = { type: 'object', properties: schemas, required: Object.keys(schemas) };
+  const options = { bannerComment: '', additionalProperties: false, ignoreMinAndMaxItems: true };
+  const text = await compile(schema, name, options);
+  // Each comment takes one line.
+  return text.replace(/\/\*\*\n.*?\*\//gs, (comment) => comment.replace(/(\n *\*(?!\/))+ ?|\n */g, ' '));
 }
 
 async function kindTypes() {
@@ -41,7 +33,7 @@ async function kindTypes() {
     const kind = file[0].toUpperCase() + file.slice(1, -'.json'.length);
     schemas[kind] = { type: 'object', required: ['spec'], properties: { spec, ...(status && { status }) } };
   }
-  return `import type { Schemas } from "./api";\n${await interfaceOf('Kinds', '3.0.3', schemas)}`;
+  return `import type { Schemas } from "./api";\n${await interfaceOf('Kinds', schemas)}`;
 }
 
 /** An optional field of a response is left out when it has no value, so it is never null. */
@@ -88,11 +80,11 @@ async function apiTypes() {
     removeNulls(schema);
   }
   const endpoints = Object.fromEntries(operations.map(([name, operation]) => [name, describeEndpoint(operation)]));
-  const lines = (await interfaceOf('Endpoints', '3.1.0', endpoints)).replace(/^ *\/\*\*.*\n/gm, '');
+  const lines = (await interfaceOf('Endpoints', endpoints)).replace(/^ *\/\*\*.*\n/gm, '');
   return [
     'import type * as Stored from "../resources";\n',
-    lines.replace(/\n {8,}|\n {4}(?=\})/g, ' '),
-    await interfaceOf('Schemas', '3.1.0', components.schemas),
+    lines.replace(/\n {4,}|\n {2}(?=\})/g, ' '),
+    await interfaceOf('Schemas', components.schemas),
   ].join('');
 }
 

@@ -10,7 +10,7 @@ const textOf = (bytes: Uint8Array) => decoder.decode(bytes).split('\0', 1)[0] ??
 export function readTar(archive: Uint8Array): Map<string, Uint8Array> {
   const files = new Map<string, Uint8Array>();
   let longName: string | undefined;
-  for (let start = BLOCK; start <= archive.length; ) {
+  for (let start = BLOCK; start <= archive.length;) {
     const header = archive.subarray(start - BLOCK, start);
     const size = Number.parseInt(textOf(header.subarray(124, 136)), 8);
     if (!(size >= 0 && start + size <= archive.length)) break;

@@ -112,7 +112,9 @@ function Value(props: SchemaFieldProps) {
     <Select
       {...shared}
       value={String(value ?? '')}
-      onChange={({ target }) => form.set(path, isBoolean && target.value ? target.value === 'true' : target.value || undefined)}
+      onChange={({ target }) =>
+        form.set(path, isBoolean && target.value ? target.value === 'true' : target.value || undefined)
+      }
     >
       {schema.default === undefined && <option value="">{isRequired ? texts.choose : texts.automatic}</option>}
       {names.map((name) => (

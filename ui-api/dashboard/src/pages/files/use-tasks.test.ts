@@ -22,17 +22,18 @@ vi.mock('../../api/files', () => ({
   useNameChoices: () => () => ['KeepBoth', 'Replace'],
 }));
 
+function Page({ rendered }: { rendered: Tasks[] }) {
+  rendered.push(useTasks({ share: 'photos', path: '' }, vi.fn()));
+  return null;
+}
+
 test.each([
   ['a file onto a file', 'a.txt', true],
   ['a folder', 'album', false],
   ['a file onto a folder', 'notes', false],
 ])('moving %s offers only the choices that work', async (_, path, canReplace) => {
   const rendered: Tasks[] = [];
-  function Page() {
-    rendered.push(useTasks({ share: 'photos', path: '' }, vi.fn()));
-    return null;
-  }
-  renderToString(createElement(QueryClientProvider, { client: new QueryClient() }, createElement(Page)));
+  renderToString(createElement(QueryClientProvider, { client: new QueryClient() }, createElement(Page, { rendered })));
   await rendered[0]?.transfer('move', [path], { share: 'photos', path: 'to' });
   const { KeepBoth, Replace } = t.files.choices;
   const labels = (states.at(-1) as Outcome).offers.map(({ label }) => label);
