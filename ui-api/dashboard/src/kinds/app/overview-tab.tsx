@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import { useState } from 'react';
+import { lazy, Suspense, useState } from 'react';
 import { httpPortSuffix, useMachineAddress } from '../../api/addresses';
 import { type Change, loadHistory } from '../../api/history';
 import { useHomeNetwork } from '../../api/home-network';
@@ -16,7 +16,6 @@ import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { CopyButton } from '../../ui/copy-button';
 import { Fact, Facts } from '../../ui/facts';
-import { QrCode } from '../../ui/qr-code';
 import { Failure } from '../../ui/states';
 import { Time } from '../../ui/time';
 import { AboutFact } from './about-fact';
@@ -40,6 +39,11 @@ import { imagesOfRevision } from './updates/use-copies';
 import { useExistingApp, useParts } from './use-app';
 
 const texts = t.details;
+const BlankCode = () => <span className="qr" />;
+// The encoder is not among the initial scripts, and the tab must also open while the server is unreachable.
+const QrCode = lazy(async () => ({
+  default: (await import('../../ui/qr-code').catch(() => undefined))?.QrCode ?? BlankCode,
+}));
 
 export default function OverviewTab() {
   const { app } = useExistingApp();
@@ -51,7 +55,9 @@ export default function OverviewTab() {
         <AppFacts app={app} />
         {url && (
           <div className="phone">
-            <QrCode text={url} label={texts.phone.code(url)} />
+            <Suspense fallback={<BlankCode />}>
+              <QrCode text={url} label={texts.phone.code(url)} />
+            </Suspense>
             <p className="small soft">
               <b>{texts.phone.title}</b>
               <br />
