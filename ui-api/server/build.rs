@@ -96,7 +96,7 @@ fn run_npm(directory: &Path, arguments: &[&str]) -> io::Result<()> {
         Err(error) => error.to_string(),
     };
     Err(io::Error::other(format!(
-        "`npm {}` failed ({cause}). The dashboard needs Node.js 20.19 or newer and access to the npm registry. \
+        "`npm {}` failed ({cause}). The dashboard needs Node.js 26 or newer and access to the npm registry. \
          To install Hearth without the dashboard, leave out `--features dashboard`.",
         arguments.join(" ")
     )))

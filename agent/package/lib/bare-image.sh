@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# A minimal Debian image, built from this machine's apt sources. The containers for cross-compiling and for mkosi are
-# based on it, as are the test boxes. Its tag is the checksum of its inputs.
+# A minimal Debian image, built from this machine's apt sources. The container for mkosi and the test boxes are
+# based on it. Its tag is the checksum of its inputs.
 
 BARE_PACKAGES=systemd,systemd-sysv,dbus,procps,iproute2
 

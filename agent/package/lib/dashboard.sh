@@ -12,12 +12,12 @@ build_dashboard() {
     DASHBOARD_FAILED=1
 }
 
-# Node.js 20 with npm. Debian 12 has only an older one.
+# Node.js 26 with npm. Debian 12 and 13 have only older ones.
 ensure_node() {
-    local major url package=nodejs=24.16
+    local major url package=nodejs=26.10
     major=$(node --version 2>/dev/null | sed 's/^v\([0-9]*\).*/\1/')
-    ! has npm || [ "${major:-0}" -lt 20 ] || return 0
-    url=https://nodejs.org/dist/v24.19.0/node-v24.19.0-linux-$(go_architecture | sed s/amd64/x64/).tar.gz
+    ! has npm || [ "${major:-0}" -lt 26 ] || return 0
+    url=https://nodejs.org/dist/v26.15.1/node-v26.15.1-linux-$(go_architecture | sed s/amd64/x64/).tar.gz
     fetch_once node "$url $package" download_or_conda node "$url" "$package"
     link_tool npm "$RUN_DIR/tools/node"
 }

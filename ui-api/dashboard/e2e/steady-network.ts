@@ -1,10 +1,9 @@
 /** Builds `steady-network.c` before the tests. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname, join } from 'node:path';
 
-const beside = (path: string) => fileURLToPath(new URL(path, import.meta.url));
+const beside = (path: string) => join(import.meta.dirname, path);
 
 export const STEADY_NETWORK = beside('../node_modules/.cache/steady-network.so');
 

@@ -214,7 +214,7 @@ export const HOME_ASSISTANT: Subject = {
 export class Client extends Program {
   constructor(laptop: Box, { app, program }: Subject, credentials: string, variables = '') {
     const script = join(import.meta.dirname, 'client.mjs');
-    const command = `node --experimental-websocket --no-warnings ${script} ${program} http://${app}.local ${quote(credentials)}`;
+    const command = `node ${script} ${program} http://${app}.local ${quote(credentials)}`;
     super('sh', ['-c', `${variables} exec ${laptop.visit} ${command}`]);
   }
 

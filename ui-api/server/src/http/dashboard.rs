@@ -34,7 +34,7 @@ const API: [&str; 9] =
     ["api", "apis", "hearth", "openapi", "version", "metrics", "healthz", "livez", "readyz"];
 
 const BUILD_ADVICE: &str = "This Hearth was built without its dashboard; everything else works, see `hearth --help`.
-To get the dashboard, install Hearth's package, or run this in a clone of its repository, with Node.js 20.19 or newer:
+To get the dashboard, install Hearth's package, or run this in a clone of its repository, with Node.js 26 or newer:
   cargo install --locked --force --path ui-api --features dashboard";
 
 /// An extension of requests through the proxy: its HTTP port, for the addresses that the page shows.
