@@ -12,9 +12,8 @@ use ring::rand::SystemRandom;
 use ring::signature::Ed25519KeyPair;
 use rustls::client::AlwaysResolvesClientRawPublicKeys;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::ring::default_provider;
 use rustls::crypto::ring::sign::any_eddsa_type;
-use rustls::crypto::verify_tls13_signature_with_raw_key;
+use rustls::crypto::{CryptoProvider, verify_tls13_signature_with_raw_key};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::AlwaysResolvesServerRawPublicKeys;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
@@ -28,6 +27,11 @@ use crate::Io;
 /// In hexadecimal.
 pub fn sha256(bytes: &[u8]) -> String {
     HEXLOWER.encode(digest(&SHA256, bytes).as_ref())
+}
+
+#[expect(deprecated, reason = "the provider with post-quantum key exchange would add AWS-LC beside ring")]
+fn crypto_provider() -> CryptoProvider {
+    rustls::crypto::ring::default_provider()
 }
 
 #[derive(Clone)]
@@ -56,7 +60,7 @@ impl Identity {
 
     /// Returns the connection with the fingerprint of the other side.
     pub(crate) async fn connect(&self, io: Box<dyn Io>) -> io::Result<(Box<dyn Io>, String)> {
-        let config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
+        let config = ClientConfig::builder_with_provider(Arc::new(crypto_provider()))
             .with_protocol_versions(&[&TLS13])
             .map_err(io::Error::other)?
             .dangerous()
@@ -68,7 +72,7 @@ impl Identity {
 
     /// Returns the connection with the fingerprint of the other side.
     pub(crate) async fn accept(&self, io: Box<dyn Io>) -> io::Result<(Box<dyn Io>, String)> {
-        let mut config = ServerConfig::builder_with_provider(Arc::new(default_provider()))
+        let mut config = ServerConfig::builder_with_provider(Arc::new(crypto_provider()))
             .with_protocol_versions(&[&TLS13])
             .map_err(io::Error::other)?
             .with_client_cert_verifier(Arc::new(KeyPossession))
@@ -106,7 +110,7 @@ macro_rules! verify_signatures {
             key: &CertificateDer<'_>,
             signature: &DigitallySignedStruct,
         ) -> Result<HandshakeSignatureValid, Error> {
-            let algorithms = default_provider().signature_verification_algorithms;
+            let algorithms = crypto_provider().signature_verification_algorithms;
             verify_tls13_signature_with_raw_key(message, &key.as_ref().into(), signature, &algorithms)
         }
 

@@ -44,6 +44,10 @@ impl Identity {
     }
 
     pub(crate) fn acceptor(self) -> io::Result<TlsAcceptor> {
+        #[expect(
+            deprecated,
+            reason = "the provider with post-quantum key exchange would add AWS-LC beside ring"
+        )]
         let config = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
             .with_protocol_versions(&[&rustls::version::TLS13])
             .and_then(|config| {

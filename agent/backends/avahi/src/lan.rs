@@ -122,6 +122,7 @@ mod tests {
             index: Some(index),
             oper_status,
             is_p2p: name.starts_with("tun"),
+            mac_addr: None,
         }
     }
 

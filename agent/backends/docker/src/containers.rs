@@ -95,7 +95,7 @@ impl Containers for Docker {
         if started.as_ref().is_err_and(is_address_taken) {
             return Err(self.fixed_address_error(id).await);
         }
-        started.map_err(|error| match &error {
+        started.map(drop).map_err(|error| match &error {
             BackendError::Failed(message) | BackendError::Rejected(message)
                 if message.contains("setting rlimit") =>
             {
@@ -260,6 +260,6 @@ fn listed_from(response: ContainerSummary) -> Result<ListedContainer, BackendErr
     })
 }
 
-fn ignore_absent(result: Result<(), bollard::errors::Error>) -> Result<(), bollard::errors::Error> {
-    none_if_absent(result).map(Option::unwrap_or_default)
+fn ignore_absent<T>(result: Result<T, bollard::errors::Error>) -> Result<(), bollard::errors::Error> {
+    none_if_absent(result).map(drop)
 }

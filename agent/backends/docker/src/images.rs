@@ -11,7 +11,7 @@ use std::sync::{Arc, OnceLock};
 
 use async_trait::async_trait;
 use bollard::models::ImageInspect;
-use bollard::query_parameters::RemoveImageOptionsBuilder;
+use bollard::query_parameters::{InspectImageOptions, RemoveImageOptionsBuilder};
 use futures::FutureExt;
 use hearth_backends::archive::Archive;
 use hearth_backends::containers::ImageDefaults;
@@ -149,7 +149,9 @@ impl Docker {
             return Ok(Some(image));
         }
         let reference = Reference::parse(id)?;
-        let response = self.read(self.api.inspect_image(reference.text).map(none_if_absent)).await?;
+        let response = self
+            .read(self.api.inspect_image(reference.text, None::<InspectImageOptions>).map(none_if_absent))
+            .await?;
         Ok(response.map(|response| {
             let image = Arc::new(image_from(&response));
             self.image_cache.insert(id, &image);

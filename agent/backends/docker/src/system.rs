@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use bollard::models::ContainerStateStatusEnum as Status;
-use bollard::query_parameters::ListImagesOptionsBuilder;
+use bollard::query_parameters::{InspectImageOptions, ListImagesOptionsBuilder};
 use data_encoding::HEXLOWER;
 use futures::FutureExt;
 use hearth_backends::BackendError;
@@ -141,7 +141,8 @@ impl Docker {
 
     /// `None` if the image is absent.
     pub async fn find_image_labels(&self, id: &str) -> Result<Option<HashMap<String, String>>, BackendError> {
-        let image = self.read(self.api.inspect_image(id).map(none_if_absent)).await?;
+        let image =
+            self.read(self.api.inspect_image(id, None::<InspectImageOptions>).map(none_if_absent)).await?;
         Ok(image.map(|image| image.config.and_then(|config| config.labels).unwrap_or_default()))
     }
 

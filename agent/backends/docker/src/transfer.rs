@@ -2,7 +2,7 @@
 
 use std::io::{self, Read, Write};
 
-use bollard::query_parameters::{ImportImageOptions, TagImageOptionsBuilder};
+use bollard::query_parameters::{ExportImagesOptions, ImportImageOptions, TagImageOptionsBuilder};
 use bytes::Bytes;
 use futures::StreamExt;
 use hearth_backends::{BackendError, Images};
@@ -48,7 +48,7 @@ impl Docker {
             names.push(format!("{repository}:{tag}"));
         }
         let names = Vec::from_iter(names.iter().map(String::as_str));
-        let mut chunks = self.api.export_images(&names);
+        let mut chunks = self.api.export_images(&names, None::<ExportImagesOptions>);
         while let Some(chunk) = chunks.next().await {
             into.write_all(&chunk.map_err(failed)?).map_err(failed)?;
         }

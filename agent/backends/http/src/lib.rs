@@ -10,6 +10,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use http_body_util::{BodyExt as _, Limited};
 use reqwest::{Body, Client, ClientBuilder, Response, redirect};
+use rustls::crypto::CryptoProvider;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::{ClientConfig, RootCertStore};
@@ -31,9 +32,15 @@ pub fn plain_client() -> ClientBuilder {
     client(RootCertStore::empty())
 }
 
+/// The cryptography for TLS clients and servers.
+#[expect(deprecated, reason = "the provider with post-quantum key exchange would add AWS-LC beside ring")]
+pub fn crypto_provider() -> Arc<CryptoProvider> {
+    Arc::new(rustls::crypto::ring::default_provider())
+}
+
 /// A redirect or a proxy from the environment could take credentials elsewhere, so both are off. Callers set the timeouts.
 fn client(roots: RootCertStore) -> ClientBuilder {
-    let tls = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
+    let tls = ClientConfig::builder_with_provider(crypto_provider())
         .with_safe_default_protocol_versions()
         .expect("ring supports the default versions of TLS");
     Client::builder()

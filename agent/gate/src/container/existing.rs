@@ -185,7 +185,7 @@ impl ExistingContainer {
         let host = &self.host_config;
         let connected = self.network_settings.iter().flat_map(|settings| settings.networks.iter().flatten());
         // Any other mode is the name of its first network, which it may have left since.
-        let mode = Some(host.network_mode.as_str()).filter(|_| !self.has_own_stack());
+        let mode = (!self.has_own_stack()).then_some(host.network_mode.as_str());
         Access {
             labels: &self.config.labels,
             image: &self.image,

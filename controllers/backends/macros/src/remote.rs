@@ -37,7 +37,12 @@ pub(crate) fn generate(backend: &Ident, methods: &[Method]) -> TokenStream {
         let variant_with = |values: Vec<TokenStream>| match arguments.as_slice() {
             [] => quote!(#variant),
             [(_, Type::Reference(only))] if is_struct(&only.elem) => quote!(#variant(#(#values)*)),
-            _ => quote!(#variant { #(#names: #values),* }),
+            _ => {
+                let fields = names.iter().zip(&values).map(|(name, value)| {
+                    if value.to_string() == name.to_string() { quote!(#name) } else { quote!(#name: #value) }
+                });
+                quote!(#variant { #(#fields),* })
+            }
         };
         let bindings = variant_with(names.iter().map(|name| quote!(#name)).collect());
         let request = variant_with(fields.iter().map(|field| field.to_owned.clone()).collect());

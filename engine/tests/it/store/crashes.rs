@@ -44,7 +44,7 @@ async fn helper_process_writes_randomly_until_killed() {
     }
     let copying = store.clone();
     tokio::spawn(async move {
-        for n in 0_u64.. {
+        for n in 0..u64::MAX {
             let file = copying.data_dir().join(format!("copy-{n}.db"));
             // Fails if a killed process left a copy of this name.
             if copying.copy_to(&file).await.is_ok() {

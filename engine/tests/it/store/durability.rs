@@ -161,7 +161,7 @@ async fn helper_process_writes_until_killed() {
     let writer = |writer: usize| {
         let store = store.clone();
         async move {
-            for n in 0.. {
+            for n in 0..u64::MAX {
                 let name = format!("w{writer}-{n}");
                 let created = store.create(object(card(&name)), &as_user()).await.unwrap();
                 let line = format!("acknowledged {} {name}\n", created.resource_version());

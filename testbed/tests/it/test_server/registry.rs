@@ -7,7 +7,7 @@ use std::sync::Mutex;
 use bollard::auth::DockerCredentials;
 use bollard::models::{ContainerConfig, ContainerCreateBody};
 use bollard::query_parameters::{
-    CommitContainerOptionsBuilder, CreateContainerOptions, CreateImageOptionsBuilder,
+    CommitContainerOptionsBuilder, CreateContainerOptions, CreateImageOptionsBuilder, InspectImageOptions,
     PushImageOptionsBuilder, RemoveContainerOptionsBuilder, RemoveImageOptions, TagImageOptionsBuilder,
     UploadToContainerOptionsBuilder,
 };
@@ -99,7 +99,7 @@ impl Registry {
         // Parallel pulls of one image disturb each other.
         let lock = File::create(std::env::temp_dir().join("hearth-story-images.lock")).unwrap();
         let held = tokio::task::spawn_blocking(move || lock.lock().map(|()| lock)).await.unwrap().unwrap();
-        if self.docker.inspect_image(sample).await.is_err() {
+        if self.docker.inspect_image(sample, None::<InspectImageOptions>).await.is_err() {
             self.pull(sample).await;
         }
         drop(held);

@@ -35,7 +35,7 @@ fn is_accepted(server: &ServerCertificate, now: Timestamp) -> bool {
 fn is_accepted_for(server: &ServerCertificate, name: &str, now: Timestamp) -> bool {
     let mut roots = RootCertStore::empty();
     roots.add(CertificateDer::from_pem_slice(server.authority.certificate().as_bytes()).unwrap()).unwrap();
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = hearth_http::crypto_provider();
     let client = WebPkiServerVerifier::builder_with_provider(roots.into(), provider).build().unwrap();
     let leaf = server.current.read().unwrap().key.cert[0].clone();
     let now = UnixTime::since_unix_epoch(Duration::from_secs(now.as_second().unsigned_abs()));

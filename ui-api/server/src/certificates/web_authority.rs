@@ -205,7 +205,7 @@ mod tests {
         let parse = |pem: String| CertificateDer::from_pem_slice(pem.as_bytes()).unwrap();
         let mut roots = RootCertStore::empty();
         roots.add(parse(authority.load_root().unwrap().certificate)).unwrap();
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = hearth_http::crypto_provider();
         let device = WebPkiServerVerifier::builder_with_provider(roots.into(), provider).build().unwrap();
         let certificate = parse(authority.load_or_issue(host, now).unwrap());
         let now = UnixTime::since_unix_epoch(Duration::from_secs(now.as_second().unsigned_abs()));

@@ -247,7 +247,7 @@ fn proxied_peer(request: &mut Request<Incoming>) -> Peer {
 }
 
 fn tls(certificate: Arc<ServerCertificate>) -> ServerConfig {
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = hearth_http::crypto_provider();
     let builder = ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
     let builder = builder.expect("ring offers what the safe protocol versions need");
     let mut config = builder.with_no_client_auth().with_cert_resolver(certificate);

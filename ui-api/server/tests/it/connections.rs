@@ -235,7 +235,7 @@ async fn closes_stalled_network_connection() {
     let config = kube::Config::from_custom_kubeconfig(file, &KubeConfigOptions::default()).await.unwrap();
     let mut roots = RootCertStore::empty();
     roots.add(CertificateDer::from(config.root_cert.unwrap()[0].clone())).unwrap();
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = hearth_http::crypto_provider();
     let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions().unwrap();
     let config = config.with_root_certificates(roots).with_no_client_auth();
     let socket = TcpSocket::new_v4().unwrap();

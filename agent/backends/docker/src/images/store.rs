@@ -6,6 +6,7 @@
 //! - Nothing says whether an image was pulled or built.
 
 use bollard::models::{ImageInspect, SystemInfo};
+use bollard::query_parameters::InspectImageOptions;
 use futures::FutureExt;
 use hearth_backends::BackendError;
 use hearth_backends::images::{DOCKER_HUB, split_registry};
@@ -26,7 +27,7 @@ impl Docker {
     }
 
     pub(crate) async fn find_image(&self, name: &str) -> Result<Option<ImageInspect>, BackendError> {
-        self.read(self.api.inspect_image(name).map(none_if_absent)).await
+        self.read(self.api.inspect_image(name, None::<InspectImageOptions>).map(none_if_absent)).await
     }
 
     /// The image that `repository@digest` named until its tag moved on.

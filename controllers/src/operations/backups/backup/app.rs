@@ -55,11 +55,7 @@ impl AppContents {
         }
         let (mut data, mut left_out) = (Vec::new(), Vec::new());
         let mut volumes = store.dependents(app.uid());
-        volumes.retain(|child| child.is::<Volume>() && !child.is_terminating());
-        // The database dump for an update's trial is temporary.
-        volumes.retain(|it| {
-            it.metadata.labels.iter().all(|all| !all.contains_key(hearth_meta::labels::TRIAL_OF))
-        });
+        volumes.retain(|child| is_lasting_volume(child));
         for volume in &volumes {
             let volume = volume.typed::<Volume>()?;
             let path = volume.spec.path.clone();
@@ -130,6 +126,13 @@ impl AppContents {
         description.data = data;
         Ok(Self { instance: app.uid().to_owned(), description, left_out })
     }
+}
+
+/// The Volume with the database dump for an update's trial is temporary.
+fn is_lasting_volume(child: &Object) -> bool {
+    let is_for_trial =
+        child.metadata.labels.iter().any(|all| all.contains_key(hearth_meta::labels::TRIAL_OF));
+    child.is::<Volume>() && !child.is_terminating() && !is_for_trial
 }
 
 /// The result of the hook `beforeBackup` for this backup.

@@ -32,6 +32,7 @@ pub(super) async fn fetch_ca(host: &str, port: u16) -> Result<CertificateDer<'st
 }
 
 async fn read_chain(host: &str, port: u16) -> std::io::Result<Vec<CertificateDer<'static>>> {
+    #[expect(deprecated, reason = "the provider with post-quantum key exchange would add AWS-LC beside ring")]
     let provider = Arc::new(ring::default_provider());
     let config = ClientConfig::builder_with_provider(provider.clone())
         .with_safe_default_protocol_versions()

@@ -20,7 +20,15 @@ async fn own_image_is_loaded_only_once() {
         let ensure = async || {
             let id = fixture.docker().ensure_image(image.clone()).await.unwrap();
             // It has the time at which the image last got its name.
-            (fixture.raw().inspect_image(&id).await.unwrap().metadata, id)
+            (
+                fixture
+                    .raw()
+                    .inspect_image(&id, None::<bollard::query_parameters::InspectImageOptions>)
+                    .await
+                    .unwrap()
+                    .metadata,
+                id,
+            )
         };
         let (first, second) = (ensure().await, ensure().await);
         Images::remove(fixture.docker(), &first.1).await.unwrap();
