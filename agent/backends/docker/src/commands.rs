@@ -112,7 +112,7 @@ async fn start(
 
     let ((sender, pieces), mut tasks) = (mpsc::unbounded_channel(), JoinSet::new());
     tasks.spawn(output::copy(reader, has_terminal, processes.watch_first(), sender));
-    tasks.spawn(copy_input(exec.clone(), inputs, Some(writer).filter(|_| has_input)));
+    tasks.spawn(copy_input(exec.clone(), inputs, has_input.then_some(writer)));
     Ok(Run { processes, _tasks: tasks, pieces, exec, _slot: slot })
 }
 

@@ -77,7 +77,7 @@ impl Updater {
             loop {
                 let watch = self.store.watch(Query::of::<App>(), None).ok();
                 self.search_all(&mut searches).await;
-                self.start_next_update(&searches).await;
+                Box::pin(self.start_next_update(&searches)).await;
                 tokio::select! { biased;
                     Some(()) = relevant_change(watch) => {}
                     () = self.store.clock().sleep(TICK) => {}
@@ -132,7 +132,7 @@ impl Updater {
             if self.backends.releases.inspect().await.is_ok_and(|report| report.is_changing()) {
                 return;
             }
-            match self.request(app, selection).await {
+            match Box::pin(self.request(app, selection)).await {
                 Ok(()) => return,
                 Err(error) => tracing::warn!(
                     name = app.name_any(),

@@ -184,7 +184,6 @@ pub(crate) async fn download(State(authority): State<WebAuthority>) -> Response 
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
     use std::time::Duration;
 
     use hearth_meta::{SignedDuration, Timestamp};

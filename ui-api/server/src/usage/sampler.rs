@@ -51,7 +51,7 @@ impl Sampler {
             self.sample_load().await;
             self.sample_disks().await;
             clock.sleep(FIRST_INTERVAL).await;
-            for minute in 1.. {
+            for minute in 1..u64::MAX {
                 self.sample_load().await;
                 if minute % MINUTES_BETWEEN_DISKS == 0 {
                     self.sample_disks().await;

@@ -59,7 +59,7 @@ pub(super) async fn run(
     let machine =
         match client.call_raw(ShowMachineUsage { query: MachineUsageQuery { period, node: None } }).await {
             Err(error) if error.is_forbidden() => Value::Null,
-            answer => Some(answer?.json).filter(|_| only.is_none()).unwrap_or_default(),
+            answer => only.is_none().then_some(answer?.json).unwrap_or_default(),
         };
     if args.output.is_some() {
         out.json(&json!({ "machine": machine, "items": apps.json["items"] }));

@@ -73,6 +73,7 @@ fn name_target(advice: &str, target: &Target) -> String {
 }
 
 /// What to do on the command line.
+#[expect(clippy::too_many_lines, reason = "it is a table with one row for each diagnosis")]
 pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String {
     let advice = match diagnosis {
         Diagnosis::OutOfMemory => "Raise spec.resources.memoryLimit of the app",

@@ -33,7 +33,7 @@ pub(super) async fn list_apps(
     let describe = |app: &Object| {
         let history = access.state().usage.of(app.uid(), period, store.clock().now());
         let averages = history.averages();
-        let history = Some(history).filter(|_| !name.is_empty());
+        let history = (!name.is_empty()).then_some(history);
         AppUsage { namespace: app.key().namespace, name: app.name().to_owned(), averages, history }
     };
     let apps = store.list(&Query { namespace, ..Query::of::<App>() }).items;
