@@ -222,6 +222,25 @@ fn changed_field_is_reported_and_container_is_recreated() {
 }
 
 #[test]
+fn revoked_grant_stops_a_container_that_waits_for_a_port() {
+    let check = |revoked: fn(&mut ObservedContainer), expected: Option<ContainerAction>| {
+        let (desired, mut observed) = (desired(spec()), observed_with(revoked));
+        let taken = hearth_engine::controller::Wait::new(Reason::PortUnavailable, Text::default());
+        observed.grants.problems.push(taken);
+        assert_eq!(plan(&desired, &observed).wait.map(|wait| wait.reason), Some(Reason::PortUnavailable));
+        // The engine carries out the restriction while the plan waits.
+        assert_eq!(super::restriction::plan(&desired, &observed), expected);
+    };
+    check(|_| {}, None);
+    check(|it| it.devices = vec!["/dev/ttyUSB0".into()], Some(stop("c1")));
+    check(|it| it.capabilities = vec!["NET_ADMIN".into()], Some(stop("c1")));
+    check(
+        |it| it.mounts.push(BindMount { host_path: "/p".into(), path: "/photos".into(), read_only: true }),
+        Some(stop("c1")),
+    );
+}
+
+#[test]
 fn readiness_port_is_no_new_desired_state() {
     let hash = |spec| super::diff::desired_hash(&desired(spec), &observed());
     assert_eq!(hash(ContainerSpec { readiness_port: Some(8080), ..spec() }), hash(spec()));
