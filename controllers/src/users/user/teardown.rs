@@ -28,6 +28,8 @@ use crate::support::triggers::wait_for_machine;
 
 /// Where specs list users, as JSON pointers.
 const USERS_LISTS: [&str; 4] = ["/read", "/write", "/link", "/access/people"];
+/// Where specs name the only user who may open an app during its setup.
+const SETUP_USER: &str = "/access/setup/by";
 
 pub(super) fn plan(desired: &Desired<User>, observed: &UserObservation) -> Plan<UserStep> {
     let disable = observed.account.present().and_then(|account| update(&desired.object, account));
@@ -113,7 +115,8 @@ fn delete(object: &Object, reservation: &Reservation) -> UserStep {
 /// Whether an object grants access to the user. The Route of an App follows the App, so it does not count.
 pub fn lists_user(object: &Object, name: &str) -> bool {
     let lists = USERS_LISTS.iter().filter_map(|list| object.spec().pointer(list)?.as_array());
-    (!object.is::<Route>() || object.owners().next().is_none()) && lists.flatten().any(|user| user == name)
+    let mut users = lists.flatten().chain(object.spec().pointer(SETUP_USER));
+    (!object.is::<Route>() || object.owners().next().is_none()) && users.any(|user| user == name)
 }
 
 pub(super) fn remove_user(spec: &mut Value, name: &str) {
@@ -121,5 +124,33 @@ pub(super) fn remove_user(spec: &mut Value, name: &str) {
         if let Some(Value::Array(users)) = spec.pointer_mut(list) {
             users.retain(|user| user != name);
         }
+    }
+    // The setup stays pending, and the app's owner and admins can complete it.
+    if let Some(Value::Object(setup)) = spec.pointer_mut("/access/setup")
+        && setup.get("by").is_some_and(|user| user == name)
+    {
+        setup.remove("by");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::{Object, lists_user, remove_user};
+
+    #[test]
+    fn deleted_user_no_longer_sets_up_an_app() {
+        let mut spec = json!({ "access": { "setup": { "by": "ben", "done": false } } });
+        let app = json!({
+            "apiVersion": "hearth.dev/v1", "kind": "App", "spec": spec,
+            "metadata": { "name": "photos", "namespace": "household" },
+        });
+        let app = Object::from_value(app).unwrap();
+        assert!(lists_user(&app, "ben") && !lists_user(&app, "anna"));
+        remove_user(&mut spec, "anna");
+        assert_eq!(spec["access"]["setup"]["by"], "ben");
+        remove_user(&mut spec, "ben");
+        assert_eq!(spec["access"]["setup"], json!({ "done": false }));
     }
 }
