@@ -44,6 +44,9 @@ pub struct Drive {
     /// The Apps and Folders whose data is on the drive although it isn't mounted, such as after its Disk was removed.
     #[serde(default)]
     pub holds: Vec<ObjectRef>,
+    /// The uninstalled Apps that kept their data on the drive's removed Disk. Erasing the drive deletes that data. Null if
+    /// the machine could not be searched for such apps.
+    pub kept_data: Option<Vec<ObjectRef>>,
     pub partitions: Vec<Partition>,
     /// The drive's self-reported health; null if it reports none.
     pub condition: Option<DriveCondition>,

@@ -72,6 +72,18 @@ async fn drive_is_reusable_once_its_data_is_moved_or_deleted() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn erasing_names_the_kept_data_of_uninstalled_apps() {
+    let server = start_with_data_on_tank().await;
+    for command in ["delete app/album --yes", "delete disk/tank"] {
+        let output = server.run(&Vec::from_iter(command.split(' '))).await;
+        assert_eq!(output.exit, Exit::Done, "{command}: {output:?}");
+    }
+    let named = "holds data kept from uninstalled apps: app/album";
+    server.until(&["disk", "erase", "new", "/dev/sdb", "--dry-run"], named).await;
+    assert_eq!(server.run(&["disk", "list"]).await.stdout.matches(named).count(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn eject_names_what_stops_and_why_names_the_disk() {
     let server = start_with_data_on_tank().await;
     let ejected = server.run(&["disk", "eject", "tank"]).await;

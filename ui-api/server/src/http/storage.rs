@@ -28,6 +28,7 @@ use crate::drive_sleep;
 use crate::endpoint::{JsonBody, Routes};
 
 mod erase;
+mod kept_data;
 mod network;
 mod subfolders;
 mod uses;
@@ -85,6 +86,7 @@ async fn show(
         describe(drive, reading, store)
     };
     let mut drives = Vec::from_iter(drives.map_err(api_error)?.into_iter().map(describe));
+    kept_data::add_to_drives(&mut drives, backends, access.store()).await;
     drives.sort_by(|one, other| one.device.cmp(&other.device));
     let takes_password = node == MAIN && access.state().mirror().is_some();
     Ok(Json(Storage { drives, disks: disks.into_iter().flatten().collect(), takes_password }))
@@ -140,6 +142,7 @@ fn describe(drive: AttachedDrive, reading: Option<&sensors::Drive>, store: &Stor
     Drive {
         obstacle: has_data.or_else(|| drive.find_obstacle(&needed_file_systems(store, None))),
         holds,
+        kept_data: Some(Vec::new()),
         former_mirror: mirror.map(|disk| disk.name().to_owned()),
         partitions,
         condition: reading.and_then(|reading| match reading.health {

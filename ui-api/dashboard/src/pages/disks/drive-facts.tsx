@@ -44,6 +44,12 @@ export function DriveFacts({ drive }: { drive: Drive }) {
           <b>{texts.holds(listNames(drive.holds))}</b>
         </p>
       ) : null}
+      {drive.keptData?.length ? (
+        <p>
+          <b>{texts.keptData(listNames(drive.keptData))}</b>
+        </p>
+      ) : null}
+      {drive.keptData === null && <p>{texts.keptDataUnknown}</p>}
       <p className="soft">
         {join([
           serial && texts.serial(serial),

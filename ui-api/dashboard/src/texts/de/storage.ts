@@ -45,6 +45,8 @@ export const storage: Translation['storage'] = {
     unnamed: 'Festplatte',
     serial: (serial) => `Seriennummer ${serial}`,
     holds: (names) => `Enthält die Daten von ${names}`,
+    keptData: (names) => `Enthält aufbewahrte Daten deinstallierter Apps: ${names}`,
+    keptDataUnknown: 'Diese Festplatte konnte nicht auf aufbewahrte Daten deinstallierter Apps geprüft werden.',
     holdsHint:
       'Um diese Festplatte zu löschen, entferne zuerst diese Apps und Ordner, oder füge die Festplatte wieder hinzu und verschiebe die Daten.',
     backups: 'Als Sicherungsziel ausgewählt.',

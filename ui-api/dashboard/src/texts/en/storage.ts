@@ -45,6 +45,8 @@ export const storage = {
     unnamed: 'Disk',
     serial: (serial: string) => `serial number ${serial}`,
     holds: (names: string) => `Holds the data of ${names}`,
+    keptData: (names: string) => `Holds data kept from uninstalled apps: ${names}`,
+    keptDataUnknown: 'This disk couldn’t be checked for data kept from uninstalled apps.',
     holdsHint: 'To erase this disk, first delete these apps and folders, or add the disk again and move their data.',
     backups: 'Selected as a backup target.',
     system: 'system disk',

@@ -46,6 +46,8 @@ export const storage: Translation['storage'] = {
     unnamed: 'Disco',
     serial: (serial) => `número de serie ${serial}`,
     holds: (names) => `Contiene los datos de ${names}`,
+    keptData: (names) => `Contiene datos conservados de apps desinstaladas: ${names}`,
+    keptDataUnknown: 'No se pudo comprobar si este disco contiene datos de apps desinstaladas.',
     holdsHint:
       'Para borrar este disco, elimina primero estas apps y carpetas, o vuelve a añadir el disco y mueve sus datos.',
     backups: 'Destino de tus copias de seguridad.',

@@ -46,6 +46,8 @@ export const storage: Translation['storage'] = {
     unnamed: 'Disque',
     serial: (serial) => `numéro de série ${serial}`,
     holds: (names) => `Contient les données de ${names}`,
+    keptData: (names) => `Contient les données conservées d’applications désinstallées : ${names}`,
+    keptDataUnknown: 'Impossible de vérifier si ce disque contient des données d’applications désinstallées.',
     holdsHint:
       'Pour effacer ce disque, supprimez d’abord ces applications et dossiers, ou ajoutez à nouveau le disque et déplacez leurs données.',
     backups: 'Choisi comme destination de sauvegarde.',
