@@ -118,7 +118,8 @@ export function issueTitle(issue: Issue): string {
   const isSwarmApproval = issue.reason === 'ApprovalOnMachine' && issue.cause?.object.kind === 'SwarmMember';
   if (isSwarmApproval) return t.machines.replicas.approve(machine);
   // The server's title names the machine itself.
-  const isServersTitle = lacksInodes(issue) || (issue.reason === 'CheckFailed' && !findBackupCheck(issue)?.title);
+  const isServersTitle =
+    lacksInodes(issue) || issue.params.unavailableApp || (issue.reason === 'CheckFailed' && !findBackupCheck(issue)?.title);
   return isServersTitle ? issue.title : t.machines.on(titleOf(issue), machine);
 }
 
@@ -126,6 +127,7 @@ function titleOf(issue: Issue): string {
   const { reason, affected, params, message, cause } = issue;
   if (isBackupApproval(issue)) return t.backups.approval[cause?.object.kind === 'Restore' ? 'Restore' : 'BackupTarget'];
   if (isNetworkApproval(issue)) return t.settings.network.approve;
+  if (params.unavailableApp) return issue.title;
   if (reason === 'CheckFailed' || lacksInodes(issue)) return findBackupCheck(issue)?.title ?? issue.title;
   const first = cause?.object.kind === 'BackupTarget' ? { object: cause.object, chain: [cause] } : affected[0];
   const subject = first ? subjectName(first) : displayName(params.namespace ?? '');
@@ -147,6 +149,7 @@ export function issueAdvice(issue: Issue): string {
   if (issue.reason === 'CheckFailed' && issue.message)
     return findBackupCheck(issue)?.advice ?? t.issues.checks[issue.params.check ?? ''] ?? issue.advice;
   if (lacksInodes(issue)) return issue.message;
+  if (issue.params.unavailableApp) return t.reasons.Paused?.advice ?? issue.advice;
   return (!hasHiddenDisk(issue) && t.reasons[issue.reason]?.advice) || issue.advice;
 }
 

@@ -158,7 +158,9 @@ fn finding_of_cause(issue: &Issue) -> Finding {
 fn severity_of(issue: &Issue) -> Severity {
     use Reason as R;
     match (issue.reason, issue.severity) {
-        (Diagnosis::ServerPaused | Diagnosis::NamespacePaused | Diagnosis::Status(R::Paused), _) => {
+        (Diagnosis::ServerPaused | Diagnosis::NamespacePaused | Diagnosis::Status(R::Paused), _)
+            if !issue.params.contains_key("unavailableApp") =>
+        {
             Severity::Info
         }
         (Diagnosis::Status(R::DiskFull), overview::Severity::Degraded) => Severity::Warning,

@@ -92,8 +92,24 @@ fn paused_app_that_is_down_is_an_issue() {
         paused("down", json!({ "state": "Unavailable", "reason": "ServiceDown" })),
     ];
     assert_eq!(issues(&apps), ["Paused: down"]);
+    let issue = overview(&apps).issues.remove(0);
+    assert_eq!(issue.title.to_string(), "down is unavailable, and auto-repair is paused");
+    assert_eq!(issue.severity, hearth_api::overview::Severity::Failed);
     let counts = overview(&apps).apps;
     assert_eq!((counts.available, counts.total), (1, 3));
+}
+
+#[test]
+fn paused_app_on_a_missing_disk_has_one_issue() {
+    let mut app = unavailable("Paused", "DiskMissing");
+    app["status"]["storage"] = "tank".into();
+    for (name, expected) in [("tank", 1), ("other", 2)] {
+        let mut disk = object("Disk", name, "Waiting", "DiskMissing");
+        disk["metadata"] = json!({ "name": name, "uid": name });
+        let found = issues(&[app.clone(), disk]);
+        assert_eq!(found.len(), expected, "{found:?}");
+        assert_eq!(found.iter().filter(|issue| issue.contains("jellyfin")).count(), 1, "{found:?}");
+    }
 }
 
 fn unavailable(summary: &str, reason: &str) -> Value {

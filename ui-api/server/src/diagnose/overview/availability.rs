@@ -3,15 +3,16 @@
 use hearth_api::overview::{Diagnosis, Issue, Link, Severity, Subject};
 use hearth_engine::Object;
 use hearth_kinds::app::AvailabilityReason;
-use hearth_kinds::{App, Container};
+use hearth_kinds::paths::split_reference;
+use hearth_kinds::{App, Container, HOUSEHOLD};
 use hearth_meta::node::MAIN;
 use hearth_meta::text::ErrorText;
-use hearth_meta::{Reason, Summary, text};
+use hearth_meta::{ObjectRef, Reason, Summary, text};
 use hearth_wire::Caller;
 
 use super::causes::{Objects, summary_of};
 use super::fixes::Situation;
-use super::{diagnosis, is_routine, is_unready, link_of, machines, merge, new_issue, subject_of};
+use super::{diagnosis, disks, is_routine, is_unready, link_of, machines, merge, new_issue, subject_of};
 
 /// `issues` has the root causes of the objects that are not ready, and none of the reminders yet.
 pub(super) fn report_apps(
@@ -45,11 +46,50 @@ pub(super) fn report_apps(
             }
             _ => None,
         };
+        let cause = find_shared_cause(app, issues).or_else(|| find_missing_storage(app, issues));
         if let Some(own) = own {
-            let id = find_shared_cause(app, issues).unwrap_or_else(|| own.id.clone());
+            let id = cause.clone().unwrap_or_else(|| own.id.clone());
             merge(issues, Issue { id, ..own });
         }
+        if cause.is_none() {
+            escalate_pauses(app, issues);
+        }
     }
+}
+
+/// A pause is only a reminder, unless it keeps an app from being repaired.
+fn escalate_pauses(app: &Object, issues: &mut [Issue]) {
+    use Diagnosis as D;
+    let link = link_of(app);
+    for issue in issues.iter_mut().filter(|issue| issue.involves(&link.object)) {
+        if matches!(issue.reason, D::ServerPaused | D::NamespacePaused | D::Status(Reason::Paused)) {
+            let name = link.label.as_ref().unwrap_or(&link.object.name);
+            issue.severity = Severity::Failed;
+            issue.params.entry("unavailableApp".to_owned()).or_insert_with(|| name.clone());
+        }
+    }
+}
+
+/// The ID of the issue of a missing Disk or Folder that the app needs. A paused app's status doesn't name them.
+fn find_missing_storage(app: &Object, issues: &[Issue]) -> Option<String> {
+    let key = app.key();
+    let disk = app.status_of::<App>().and_then(|status| status.storage.as_deref());
+    let mut needed = vec![key.reference()];
+    needed.extend(disk.map(|name| ObjectRef::cluster("Disk", name)));
+    if let Some(spec) = app.spec_of::<App>() {
+        let granted = spec.permissions.folders.iter().map(|grant| &grant.folder);
+        for folder in granted.chain(spec.data.iter().filter_map(|data| data.folder.as_ref())) {
+            for namespace in [key.namespace.as_str(), HOUSEHOLD] {
+                needed.push(ObjectRef::namespaced("Folder", namespace, split_reference(folder).0));
+            }
+        }
+    }
+    let is_missing = |issue: &&Issue| {
+        disks::is_of_disk(issue)
+            || matches!(issue.reason, Diagnosis::Status(Reason::DiskMissing | Reason::FolderMissing))
+    };
+    let found = issues.iter().filter(is_missing).find(|issue| needed.iter().any(|it| issue.involves(it)));
+    found.map(|issue| issue.id.clone())
 }
 
 fn reason_of(app: &Object) -> Option<AvailabilityReason> {

@@ -103,7 +103,7 @@ pub(super) fn absorb_failed_backups(issues: &mut Vec<Issue>, objects: &Objects) 
     }
 }
 
-fn is_of_disk(issue: &Issue) -> bool {
+pub(super) fn is_of_disk(issue: &Issue) -> bool {
     issue.cause.as_ref().is_some_and(|cause| cause.object.kind == "Disk")
         && matches!(
             issue.reason,

@@ -20,9 +20,7 @@ pub(super) fn of(issue: &Issue) -> Text {
         D::SambaUnavailable | D::SambaNotAnswering => {
             text!(TitleSharesUnavailable, "Shared folders are not available over SMB")
         }
-        D::ServerPaused | D::NamespacePaused | D::Status(Reason::Paused) => {
-            text!(TitlePaused, "Auto-repair is paused")
-        }
+        D::ServerPaused | D::NamespacePaused | D::Status(Reason::Paused) => title_of_pause(issue),
         D::ReachUndecided | D::PortsUnguarded => {
             text!(TitleOpenToInternet, "The server may be open to the internet")
         }
@@ -82,6 +80,13 @@ pub(super) fn of(issue: &Issue) -> Text {
         _ => of_severity(issue.severity, &name),
     };
     title_on(machine_of(issue), sentence)
+}
+
+fn title_of_pause(issue: &Issue) -> Text {
+    match issue.params.get("unavailableApp").map(Text::verbatim) {
+        Some(name) => text!(TitlePausedAppDown, "{name} is unavailable, and auto-repair is paused"),
+        None => text!(TitlePaused, "Auto-repair is paused"),
+    }
 }
 
 fn title_of_full_disk(issue: &Issue) -> Text {
