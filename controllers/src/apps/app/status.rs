@@ -12,6 +12,7 @@ use hearth_kinds::app::ServiceStatus;
 use hearth_kinds::container::ContainerType;
 use hearth_kinds::container::OUT_OF_MEMORY;
 use hearth_kinds::{App, AppStatus, Container, Power};
+use hearth_meta::labels::SERVICE;
 use hearth_meta::{CommonStatus, Condition, ConditionStatus, Reason, Summary, Text, text};
 
 use super::AppStep;
@@ -289,6 +290,14 @@ fn summary_of(child: &Child) -> Option<Summary> {
 fn message_of(child: &Child) -> Text {
     let (kind, name) = (&child.object.kind, child.object.name());
     let message = child.status.as_ref().and_then(|status| status.message.clone()).unwrap_or_default();
+    let labels = child.object.metadata.labels.as_ref().filter(|_| child.object.is::<Container>());
+    if let Some(name) = labels.and_then(|all| all.get(SERVICE)).map(String::as_str) {
+        return match summary_of(child) {
+            Some(Summary::Removing) => text!(ServiceIsBeingRemoved, "Service {name} is being removed"),
+            Some(_) if !message.is_empty() => quote_service(name, &message),
+            _ => text!(ServiceIsNotReady, "Service {name} is not ready yet"),
+        };
+    }
     match summary_of(child) {
         Some(Summary::Removing) => text!(ChildIsBeingDeleted, "{kind} {name} is being deleted"),
         Some(_) if !message.is_empty() => {
@@ -296,6 +305,10 @@ fn message_of(child: &Child) -> Text {
         }
         _ => text!(ChildNotReady, "{kind} {name} is not ready yet"),
     }
+}
+
+pub(super) fn quote_service(name: &str, message: &Text) -> Text {
+    text!(ServiceReports, "Service {name}: {message}")
 }
 
 /// Ranks a summary. A lower number is worse.

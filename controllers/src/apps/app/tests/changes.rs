@@ -407,10 +407,7 @@ fn message_names_the_step_or_the_failed_child() {
         (json!({"summary": null, "message": "of an older spec"}), "Starting db"),
         (json!({"summary": "Progressing", "reason": "Applying", "message": "Create it"}), "Starting db"),
         (json!({"summary": "Progressing", "reason": "Starting", "message": "Slow"}), "Starting db: Slow"),
-        (
-            json!({"summary": "Failed", "message": "The container exited"}),
-            "Container photos-db: The container exited",
-        ),
+        (json!({"summary": "Failed", "message": "The container exited"}), "Service db: The container exited"),
     ];
     for (child_status, message) in cases {
         set_status(&mut children, "Container", "photos-db", child_status);

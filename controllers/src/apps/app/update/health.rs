@@ -90,11 +90,7 @@ pub(super) fn check_health(
         ) {
             Health::Healthy => {}
             Health::Failed(message) => {
-                return Health::Failed(text!(
-                    ServiceReports,
-                    "Service {name}: {message}",
-                    name = service.name
-                ));
+                return Health::Failed(crate::apps::app::status::quote_service(&service.name, &message));
             }
             Health::Undecided(until) => recheck_times.push(until),
         }

@@ -93,7 +93,9 @@ pub(super) fn describe(drive: &Drive) -> Vec<String> {
     }
     match drive.kept_data.as_deref() {
         Some([]) => {}
-        Some(apps) => lines.push(format!("  holds data kept from uninstalled apps: {}", super::join_names(apps))),
+        Some(apps) => {
+            lines.push(format!("  holds data kept from uninstalled apps: {}", super::join_names(apps)))
+        }
         None => lines.push("  could not be checked for data kept from uninstalled apps".into()),
     }
     lines.extend(drive.partitions.is_empty().then(|| "  no known file system".into()));
