@@ -4,7 +4,7 @@
 //! nobody knows whether the request was executed. Dropping a request or its response closes the connection, which cancels
 //! pulls.
 //!
-//! This replaces bollard's own transport, which omits the negotiated version from the path, does not report when a
+//! This replaces bollard's own transport, which keeps its version after Docker was upgraded, does not report when a
 //! response has started, and applies its timeout only to the head of a response.
 
 use std::path::{Path, PathBuf};
@@ -26,7 +26,7 @@ use tokio::net::UnixStream;
 
 /// The oldest supported API version, of Docker 20.10.
 const MIN_VERSION: Version = Version { major: 1, minor: 41 };
-/// The newest supported API version, which is the newest one that bollard's types describe.
+/// The newest supported API version, which is the newest one that the gate checks.
 const MAX_VERSION: Version = Version { major: 1, minor: 53 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -75,6 +75,7 @@ impl Transport {
         };
         let (mut head, body) = request.into_parts();
         let path = head.uri.path_and_query().map_or("/", PathAndQuery::as_str);
+        let path = path.strip_prefix(&format!("/v{}", bollard::API_DEFAULT_VERSION)).unwrap_or(path);
         head.uri = Uri::try_from(format!("/v{}.{}{path}", version.major, version.minor))?;
         if let Some(credentials) = head.headers.get_mut("x-registry-auth") {
             // bollard uses the standard alphabet of base64, but Docker reads only the one for URLs.

@@ -103,7 +103,7 @@ impl Dockerd {
             let docker = bollard::Docker::connect_with_unix(&self.address(), 5, bollard::API_DEFAULT_VERSION);
             // The socket may not exist yet.
             let Ok(docker) = docker else { return false };
-            docker.ping().await.is_ok()
+            docker.negotiate_version().await.is_ok()
         };
         while !answers().await {
             let log = || fs::read_to_string(self.folder.join("log")).unwrap_or_default();

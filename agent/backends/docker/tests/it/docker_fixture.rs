@@ -52,6 +52,7 @@ impl DockerFixture {
         Containers::list(&docker, None).await.map_err(|error| format!("no Docker at {address}: {error}"))?;
         let raw = bollard::Docker::connect_with_unix(&address, 60, bollard::API_DEFAULT_VERSION)
             .map_err(|error| error.to_string())?;
+        let raw = raw.negotiate_version().await.map_err(|error| error.to_string())?;
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let prefix = format!("hearth-contract-{}-{:x}", process::id(), now.as_nanos() & 0xffff_ffff_ffff);
         let folder = env::temp_dir().join(&prefix);
