@@ -272,7 +272,7 @@ pub(super) fn child_metadata(app: &Desired<App>, name: &str) -> ObjectMeta {
 /// The fields that belong to a version of the app. Stopping, starting and scaling it creates no new revision, and neither
 /// do closed ports, the port and time that Hearth waits for, or another subnet.
 pub(super) fn versioned_spec(container: &Object) -> serde_json::Value {
-    let mut spec = container.spec().clone();
+    let mut spec = container.spec_value().into_owned();
     if let Some(fields) = spec.as_object_mut() {
         fields.remove("power");
         fields.remove("replicas");

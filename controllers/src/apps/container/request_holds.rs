@@ -22,6 +22,17 @@ const MAX_DELAY: Duration = Duration::from_secs(10);
 /// The controller does not watch Routes.
 const RECHECK_INTERVAL: Duration = Duration::from_millis(200);
 
+/// The replacement has begun, has failed or is deferred. Another wait would hold requests again and again.
+const REASONS_AFTER_WAIT: [Reason; 7] = [
+    Reason::Applying,
+    Reason::StepFailed,
+    Reason::Drifted,
+    Reason::ConflictingWriters,
+    Reason::Paused,
+    Reason::ObserveOnly,
+    Reason::Interrupted,
+];
+
 /// When each Container began to wait for a hold, by UID, on the monotonic clock.
 #[derive(Default)]
 pub(super) struct HoldWaits(Mutex<BTreeMap<String, Duration>>);
@@ -34,8 +45,8 @@ impl HoldWaits {
             return now < since + MAX_DELAY;
         }
         waits.remove(desired.uid());
-        // A stop that has begun must not be interrupted by another wait.
-        desired.object.status.as_ref().is_none_or(|status| status.common.reason != Some(Reason::Applying))
+        let reason = desired.object.status.as_ref().and_then(|status| status.common.reason);
+        reason.is_none_or(|reason| !REASONS_AFTER_WAIT.contains(&reason))
     }
 }
 
