@@ -698,6 +698,8 @@ export interface Schemas {
     | "WrongPort"
     /** The app listens only on a loopback address inside its container. The parameters are `port` and `listeningPorts`. */
     | "LoopbackOnly"
+    /** A visitor cannot open an app, although all of its resources are ready. */
+    | "AppUnavailable"
     /** Apps or folders need a Disk that is ejected. */
     | "DiskEjected"
     /** Apps or folders need a Disk that was removed, or has not been added yet. */
@@ -896,6 +898,8 @@ export interface Schemas {
     isRemovable: boolean;
     /** Whether the drive holds the operating system or Hearth's data. */
     isSystem: boolean;
+    /** The uninstalled Apps that kept their data on the drive's removed Disk. Erasing the drive deletes that data. Null if the machine could not be searched for such apps. */
+    keptData: Schemas["ObjectRef"][] | null;
     model: string | null;
     /** Why the drive cannot be erased. */
     obstacle: string | null;
@@ -905,7 +909,7 @@ export interface Schemas {
   };
   DriveCondition: "Good" | "Worn" | "Failing";
   DryRunReport: {
-    /** One result for each write, in an order in which the writes succeed. Rejected writes come last. */
+    /** One result for each write, in an order in which the writes succeed. Rejected writes come last. A write that swaps an address with another has two results. */
     results: Schemas["DryRunResult"][];
   };
   /** `POST /hearth/v1/dry-run` */
@@ -916,6 +920,8 @@ export interface Schemas {
     /** The position of the write in the request. */
     index: number;
     isChanged: boolean;
+    /** Whether this is the first of two writes, which leaves out the hostnames and ports that the object gains. */
+    isPartial: boolean;
     /** Why the write is rejected; empty if it succeeds. */
     problems: Schemas["Problem"][];
     warnings: string[];
