@@ -65,8 +65,11 @@ pub(super) async fn check_backups(store: &Store, machine: &MachineAccess) -> Vec
     };
     let mut checks = Vec::from_iter(CHECKS.iter().filter_map(check));
     if checks.iter().all(|check| check.message != safety.message) {
+        // A first backup that is not overdue yet needs no action.
+        let is_on_time = |item: &ItemSafety| matches!(item.rating, Rating::Safe | Rating::Pending);
         checks.push(match safety.rating {
             Rating::Safe => Check::ok("backups", safety.message),
+            Rating::Pending if safety.items.iter().all(is_on_time) => Check::ok("backups", safety.message),
             _ if safety.targets.is_empty() => Check::warning(
                 "backups",
                 safety.message,
