@@ -151,8 +151,9 @@ fn displaced_work_is_deleted_only_with_the_apps_data() {
     pass_retention(&mut simulation);
     assert_eq!((snapshots(&simulation).len(), count_copies(&simulation)), (0, 1));
 
+    // The app returns with the declared version, whose update takes a snapshot of its own.
     apply(&mut simulation, &diary(2));
-    assert_eq!(snapshots(&simulation), [DISPLACED]);
+    assert_eq!(snapshots(&simulation), [DISPLACED, "diary-3-before"]);
     expect_return_to_work(&mut simulation);
     apply(&mut simulation, &with(diary(2), &json!({ "dataPolicy": "Delete" })));
     simulation.delete("App", "diary");

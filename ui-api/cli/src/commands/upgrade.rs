@@ -55,7 +55,7 @@ pub(super) struct Upgrade {
     /// Allow a database to be dumped and restored for a new major version.
     #[arg(long)]
     migrate: bool,
-    /// Start the new version on an isolated copy of the app's data, which you can open before you decide.
+    /// Test the new version on a copy of the app, which you can open first.
     #[arg(long = "try")]
     try_on_copy: bool,
     /// Install the update that was tested with --try.

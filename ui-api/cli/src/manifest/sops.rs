@@ -43,7 +43,7 @@ mod tests {
     use super::decrypt_command;
 
     #[test]
-    fn sops_ignores_the_repositorys_creation_rules() {
+    fn sops_ignores_creation_rules_in_the_repository() {
         let command = decrypt_command("yaml");
         assert_eq!(Vec::from_iter(command.get_args().take(2)), ["--config", "/dev/null"]);
     }

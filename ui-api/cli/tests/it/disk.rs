@@ -50,7 +50,7 @@ async fn removed_disk_with_data_cannot_be_erased() {
     // Another drive that takes the name has none of the data.
     let other =
         "{ apiVersion: hearth.dev/v1, kind: Disk, metadata: { name: tank }, spec: { uuid: 0123-4567 } }";
-    assert_eq!(server.apply(other, &["--wait=false"]).await.exit, Exit::Done);
+    assert_eq!(server.apply(other, &[]).await.exit, Exit::Done);
     for object in ["volume/album-library", "folder/clips"] {
         server.run(&["reconcile", object]).await;
     }

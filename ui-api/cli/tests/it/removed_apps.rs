@@ -43,12 +43,13 @@ async fn write_note(server: &FullServer) -> DataDir {
 
 /// Checks that the app runs this version on the data in `data_dir`, and that nothing has reported missing data.
 async fn assert_is_back(server: &FullServer, data_dir: &DataDir, version: u32) {
-    server.until(&["get", "container/notes-web", "-o", "json"], &format!("example/notes:{version}")).await;
+    server.until(&["get", "app/notes", "-o", "jsonpath=v{.status.version}"], &format!("v{version}")).await;
     run(server, "wait app/notes --for=Ready --timeout 60s").await;
     let store = &server.running.store;
     let app = store.get(&Key::new("App", "household", "notes")).unwrap();
     assert_eq!(app.uid(), data_dir.instance);
-    assert_eq!(app.status()["version"], version.to_string());
+    let revision = store.get(&Key::new("Revision", "household", app.status()["revision"].as_str().unwrap()));
+    assert_eq!(revision.unwrap().spec()["images"][0]["reference"], format!("example/notes:{version}"));
     assert_eq!(server.machine.read_data(data_dir)["note"], "kept");
     let on_disk = hearth_backends::Snapshots::list(&server.machine).await.unwrap();
     for snapshot in store.all().iter().filter(|it| it.kind == "Snapshot") {

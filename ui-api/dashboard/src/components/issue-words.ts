@@ -119,7 +119,9 @@ export function issueTitle(issue: Issue): string {
   if (isSwarmApproval) return t.machines.replicas.approve(machine);
   // The server's title names the machine itself.
   const isServersTitle =
-    lacksInodes(issue) || issue.params.unavailableApp || (issue.reason === 'CheckFailed' && !findBackupCheck(issue)?.title);
+    lacksInodes(issue) ||
+    issue.params.unavailableApp ||
+    (issue.reason === 'CheckFailed' && !findBackupCheck(issue)?.title);
   return isServersTitle ? issue.title : t.machines.on(titleOf(issue), machine);
 }
 

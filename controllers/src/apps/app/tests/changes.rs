@@ -225,7 +225,8 @@ fn waits_for_terminating_children_that_are_needed() {
         assert_eq!(plan.wait.unwrap().reason, Reason::Removing, "{kind}");
         let expected = (Some(Summary::Progressing), Some(Reason::Removing));
         assert_eq!((common.summary, common.reason), expected, "{kind}");
-        assert!(common.message.unwrap().ends_with("is being deleted"), "{kind}");
+        let ending = if kind == "Container" { "Service db is being removed" } else { "is being deleted" };
+        assert!(common.message.unwrap().ends_with(ending), "{kind}");
     }
     assert_eq!(with_terminating("Revision", "photos").0, Plan::nothing());
     assert_eq!(with_terminating("Image", "household").0, Plan::nothing());
@@ -431,6 +432,8 @@ fn progress_has_one_message_for_each_step() {
         ("Container", "photos-db", "2 Starting db"),
     ] {
         set_status(&mut children, kind, name, json!({"summary": "Progressing", "reason": "Applying"}));
+        // The Route holds requests while a service starts.
+        children = converge(&app, children, ready).0;
         assert_eq!(step(&children), expected);
     }
 }

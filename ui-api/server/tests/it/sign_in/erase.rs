@@ -43,6 +43,8 @@ async fn blank_drive_gets_the_first_backup_and_is_no_disk() {
 #[tokio::test(flavor = "multi_thread")]
 async fn disk_of_another_machine_is_not_erased() {
     let home = Household::start().await;
+    let machine = json!({ "apiVersion": "hearth.dev/v1", "kind": "Machine", "metadata": { "name": "attic" }, "spec": {} });
+    ok(home.root.post("/apis/hearth.dev/v1/machines", &machine).await);
     let spec = json!({ "uuid": hearth_fake::FILMS_UUID, "node": "attic" });
     let disk = json!({ "apiVersion": "hearth.dev/v1", "kind": "Disk", "metadata": { "name": "tank" }, "spec": spec });
     ok(home.root.post("/apis/hearth.dev/v1/disks", &disk).await);
