@@ -14,7 +14,10 @@ impl FileSystems for Machine {
     async fn space(&self, host_path: &str) -> Result<Space, BackendError> {
         self.check_reachable(Backend::Disk)?;
         let is_full = self.read_state(|state| {
-            state.disk.full.iter().any(|it| std::path::Path::new(host_path).starts_with(it))
+            let instance = crate::volumes::parse_host_path(host_path).map(|data_dir| data_dir.instance);
+            let disk = instance.and_then(|it| state.disk.instances.get(&it)?.placement.place.disk());
+            disk.is_some_and(|disk| state.disk.full.contains(&hearth_kinds::paths::mount_point(disk)))
+                || state.disk.full.iter().any(|it| std::path::Path::new(host_path).starts_with(it))
         });
         Ok(Space {
             free_bytes: if is_full { 0 } else { DISK_BYTES / 2 },

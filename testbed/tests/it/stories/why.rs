@@ -192,13 +192,15 @@ async fn assert_why_finds_root_cause(server: &TestServer, (object, root): RootCa
             (server.find(kind, name)?.status()["reason"] == reason.as_str()).then_some(())
         })
         .await;
+    // The CLI prints times in the user's time zone.
+    let time = regex::Regex::new(r"\d{4}-\d\d-\d\dT[\d:.]+Z").unwrap();
     // The status of dependent objects follows a moment later.
     server
         .wait_for(&format!("'hearth why {object}' finds {root}: {reason}"), async || {
             let output = server.why(object).await;
             let status = server.find(kind, name)?.status().clone();
             let message = status["message"].as_str().unwrap_or_default().to_owned();
-            let names_root = output.contains(root) && output.contains(&message);
+            let names_root = output.contains(root) && time.split(&message).all(|part| output.contains(part));
             let is_root = object == root
                 || output.lines().any(|line| line.contains(root) && line.contains("root cause"));
             let fix = match reason {

@@ -1,7 +1,6 @@
 //! A disk with an app, a share, a share link and a camera folder is taken away or fills up.
 
 use hearth_backends::Backends;
-use hearth_backends::volumes::DataDir;
 use hearth_contracts::disks::{disk, erasure};
 use hearth_engine::Query;
 use hearth_kinds::ShareLink;
@@ -81,8 +80,6 @@ fn fake_full_disk_with_an_app_is_one_issue() {
         run(server, "disk folder clips tank").await;
         install_on(server, "tank").await;
         server.start_observers().await;
-        let instance = server.get("App", "album")["metadata"]["uid"].as_str().unwrap().to_owned();
-        server.machine.fake().unwrap().set_disk_full(&DataDir { instance, path: "library".into() }, true);
         server.machine.fake().unwrap().fill_disk("tank", true);
         until(server, "the app is warned", || server.get("App", "album")["status"]["reason"] == "DiskFull")
             .await;
