@@ -6,6 +6,7 @@ pub(crate) mod typed;
 pub mod runs;
 pub mod revocations;
 pub mod former_users;
+pub(crate) mod past_specs;
 pub(crate) mod errors;
 pub(crate) mod ready;
 pub(crate) mod route_swap;

@@ -20,6 +20,8 @@ use hearth_engine::controller::{
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::{BackupTarget, Disk, Erasure, ErasureStatus, Folder, Volume};
 use hearth_meta::{Reason, Text, text};
+use serde::Deserialize;
+use serde_json::Value;
 
 use crate::support::approval::CheckApproval;
 use crate::support::errors::{step_error, unavailable};
@@ -44,6 +46,28 @@ pub(crate) struct ErasureObservation {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Erase(String);
 
+/// The fields of a spec or status that name file systems. Each accepts any JSON, so that an object which does not match
+/// its kind still protects its drive.
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct FileSystemFields {
+    uuid: Value,
+    disk: Value,
+    disk_uuids: Value,
+    file_system_uuid: Value,
+}
+
+impl FileSystemFields {
+    /// Only a value that is not an object fails to parse, and such a value has no fields.
+    fn read(value: &Value) -> Self {
+        Self::deserialize(value).unwrap_or_default()
+    }
+}
+
+fn find_uuid(disk: &Value) -> Option<String> {
+    FileSystemFields::read(disk).uuid.as_str().map(str::to_owned)
+}
+
 /// Lists the file system UUIDs of all Disks, of backup drives, and of drives with the data of an app or a Folder. These
 /// must not be erased. `repaired` is the UUID of a RAID 1 mirror that is getting a replacement drive. It is left out, so
 /// that a former drive of that mirror can be erased and added again.
@@ -53,21 +77,20 @@ pub fn needed_file_systems(store: &Store, repaired: Option<&str>) -> Vec<String>
     let [disks, targets, volumes, folders] =
         [Query::of::<Disk>(), Query::of::<BackupTarget>(), Query::of::<Volume>(), Query::of::<Folder>()]
             .map(|query| store.list(&query).items);
-    // Read as JSON, so that an object which does not match its kind still protects its drive.
-    let of_disks = disks.iter().filter_map(|it| it.spec()["uuid"].as_str()).map(str::to_owned);
+    let of_disks = disks.iter().filter_map(|it| find_uuid(it.spec()));
     let of_data = volumes.iter().chain(&folders).flat_map(|it| list_data_file_systems(it));
     of_disks
         .chain(of_data)
         .filter(|uuid| Some(uuid.as_str()) != repaired)
-        .chain(targets.iter().filter_map(|it| it.spec()["disk"]["uuid"].as_str()).map(str::to_owned))
+        .chain(targets.iter().filter_map(|it| find_uuid(&FileSystemFields::read(it.spec()).disk)))
         .collect()
 }
 
 /// Lists the UUIDs of the file systems on which the data of a Volume or a Folder was last found.
 pub fn list_data_file_systems(object: &Object) -> Vec<String> {
-    let status = object.status();
-    let of_disks = status["diskUuids"].as_object().into_iter().flat_map(|uuids| uuids.values());
-    of_disks.chain([&status["fileSystemUuid"]]).filter_map(|uuid| uuid.as_str()).map(str::to_owned).collect()
+    let status = FileSystemFields::read(object.status());
+    let of_disks = status.disk_uuids.as_object().into_iter().flat_map(|uuids| uuids.values());
+    of_disks.chain([&status.file_system_uuid]).filter_map(|uuid| uuid.as_str()).map(str::to_owned).collect()
 }
 
 /// Returns why a new backup target cannot be used while its drive has not been erased. The message is the same if the

@@ -5,6 +5,7 @@ use hearth_engine::store::HistoryRow;
 use hearth_engine::{Key, Object, Store, WriteError};
 use hearth_kinds::{App, User};
 use hearth_meta::Text;
+use serde::Deserialize;
 
 /// What happens to an app's users if the audit log doesn't have the app, and so cannot show who they were.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,13 +57,30 @@ pub async fn remove_former_users(
     restricted.map_err(|error| WriteError::Conflict(Text::detail(error)))
 }
 
+/// The fields of an App spec in the audit log that name users. The spec may be in an older format.
+#[derive(Deserialize)]
+struct PastSpec {
+    access: Option<PastAccess>,
+}
+
+#[derive(Default, Deserialize)]
+struct PastAccess {
+    people: Option<Vec<String>>,
+    setup: Option<PastSetup>,
+}
+
+#[derive(Deserialize)]
+struct PastSetup {
+    by: Option<String>,
+}
+
 /// Returns the resourceVersion since which the app's latest installation has named the user, or 0 if it doesn't.
 fn find_grant(history: &[HistoryRow], name: &str) -> i64 {
     let installation = history.iter().rposition(|row| ["create", "restore"].contains(&row.verb.as_str()));
     let names_user = |row: &&HistoryRow| {
-        let access = &row.spec["access"];
-        access["setup"]["by"] == name
-            || access["people"].as_array().is_some_and(|users| users.iter().any(|user| user == name))
+        let access = PastSpec::deserialize(&row.spec).ok().and_then(|spec| spec.access).unwrap_or_default();
+        let mut users = access.people.into_iter().flatten().chain(access.setup.and_then(|setup| setup.by));
+        users.any(|user| user == name)
     };
     let rows = history[installation.unwrap_or(0)..].iter().rev().take_while(names_user);
     rows.map(|row| row.resource_version).min().unwrap_or(0)

@@ -17,6 +17,7 @@ use super::search::{DataOwner, find_data_owner};
 use crate::apps::app::update::restored::release_held_source;
 use crate::apps::app::{RECORD, Record};
 use crate::support::naming::child_name;
+use crate::support::past_specs::find_past_node;
 
 /// What an app without an App object has left on a machine.
 pub struct KeptApp {
@@ -66,7 +67,7 @@ impl KeptApp {
         }
         let history = store.history(&app.key()).await?;
         let last = history.into_iter().rfind(|row| row.uid == app.uid() && row.spec.is_object());
-        let Some(last) = last.filter(|row| row.spec["node"] == self.node.as_str()) else { return Ok(None) };
+        let Some(last) = last.filter(|row| find_past_node(row).as_ref() == Some(&self.node)) else { return Ok(None) };
         app.body.insert("spec".into(), last.spec);
         app.body.remove("status");
         (app.metadata.owner_references, app.metadata.finalizers) = (None, None);

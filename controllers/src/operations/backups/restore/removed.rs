@@ -22,6 +22,7 @@ use crate::operations::backups::description::Description;
 use crate::operations::backups::joined::{find_object, find_outage};
 use crate::operations::backups::procedure::{Halt, Phase, write_options};
 use crate::support::machines::Machines;
+use crate::support::past_specs::find_past_node;
 use crate::support::typed::ResourceExt;
 
 /// Annotation on an App that was removed: the UID of the Restore that brought it back.
@@ -144,8 +145,9 @@ async fn find_last_node(
 ) -> Result<String, Halt> {
     let history = store.history(&saved.key()).await?;
     let last = history.iter().rfind(|row| row.uid == saved.uid() && row.spec.is_object());
-    let node = last.map(|row| row.spec["node"].as_str().unwrap_or(MAIN));
+    let node = last.map(|row| find_past_node(row).unwrap_or_else(|| MAIN.to_owned()));
     let node = node
+        .as_deref()
         .filter(|node| restore.spec.node.is_none() && (*node == MAIN || machine::has_machine(store, node)));
     Ok(node.map_or_else(|| machine::find_node(store, restore, None, description), str::to_owned))
 }

@@ -8,10 +8,11 @@ use std::collections::BTreeSet;
 use hearth_api::storage::Drive;
 use hearth_backends::Backends;
 use hearth_controllers::apps::app::{RECORD, Record};
+use hearth_engine::store::HistoryRow;
 use hearth_engine::{Key, Store, WriteError};
 use hearth_kinds::Disk;
 use hearth_meta::ObjectRef;
-use serde_json::Value;
+use serde::Deserialize;
 
 use super::DETAIL_TIMEOUT;
 
@@ -57,13 +58,26 @@ async fn list_removed_apps(
     Ok(removed)
 }
 
+/// The fields of a Disk spec in the audit log that lead to its file systems. The spec may be in an older format.
+#[derive(Default, Deserialize)]
+struct PastDisk {
+    uuid: Option<String>,
+    combine: Option<Vec<String>>,
+}
+
+impl PastDisk {
+    fn read(row: &HistoryRow) -> Self {
+        Self::deserialize(&row.spec).unwrap_or_default()
+    }
+}
+
 /// The UUIDs, in lower case, of all file systems that a Disk of this name has used, including those of a pool's members.
 async fn list_past_uuids(store: &Store, disk: &str) -> Result<BTreeSet<String>, WriteError> {
     let mut rows = store.history(&Key::of::<Disk>("", disk)).await?;
-    let members = rows.iter().filter_map(|row| row.spec["combine"].as_array()).flatten();
-    let members = BTreeSet::from_iter(members.filter_map(Value::as_str).map(str::to_owned));
+    let members = rows.iter().filter_map(|row| PastDisk::read(row).combine).flatten();
+    let members = BTreeSet::from_iter(members);
     for member in members {
         rows.extend(store.history(&Key::of::<Disk>("", member.as_str())).await?);
     }
-    Ok(rows.iter().filter_map(|row| row.spec["uuid"].as_str()).map(str::to_ascii_lowercase).collect())
+    Ok(rows.iter().filter_map(|row| PastDisk::read(row).uuid).map(|uuid| uuid.to_ascii_lowercase()).collect())
 }

@@ -2,7 +2,7 @@
 //!
 //! The files of a proxy are read like those of any original, so only while an Import of it is approved.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_backends::other_containers::{Neighbour, OtherContainer};
 use hearth_backends::other_files::OtherPath;
@@ -14,11 +14,49 @@ use hearth_engine::{Query, Store};
 use hearth_kinds::import::{Original, overlaps};
 use hearth_kinds::{AppSpec, Import, Route};
 use hearth_meta::{Text, text};
-use serde_json::{Map, Value};
+use serde::Deserialize;
 
 /// At these, a container reaches the machine if it was given the name, or Docker has its usual network.
 const GATEWAY_HOSTS: [&str; 2] = ["host.docker.internal", "172.17.0.1"];
 const LOOPBACK_HOSTS: [&str; 2] = ["localhost", "127.0.0.1"];
+
+/// The fields of Docker's container description that locate a proxy's files and ports. Docker writes null for empty lists.
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase")]
+struct Inspection {
+    mounts: Option<Vec<Mount>>,
+    host_config: Option<HostConfig>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+struct Mount {
+    source: Option<String>,
+    destination: Option<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+struct HostConfig {
+    network_mode: Option<String>,
+    port_bindings: Option<BTreeMap<String, Option<Vec<PortBinding>>>>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+struct PortBinding {
+    host_ip: Option<String>,
+}
+
+impl Inspection {
+    fn read(proxy: &OtherContainer) -> Self {
+        Self::deserialize(&proxy.container).unwrap_or_default()
+    }
+
+    fn uses_host_network(&self) -> bool {
+        self.host_config.as_ref().is_some_and(|host| host.network_mode.as_deref() == Some("host"))
+    }
+}
 
 /// The names that Hearth answers.
 pub(super) fn list_taken(store: &Store) -> BTreeSet<String> {
@@ -73,9 +111,9 @@ async fn read_sites(
     backends: &Backends,
 ) -> Result<Vec<Site>, BackendError> {
     let mut sites = Vec::new();
-    for mount in container.container["Mounts"].as_array().map_or(&[][..], Vec::as_slice) {
-        let syntax = mount["Destination"].as_str().and_then(Syntax::of);
-        let Some((syntax, path)) = syntax.zip(mount["Source"].as_str()) else { continue };
+    for mount in Inspection::read(container).mounts.unwrap_or_default() {
+        let syntax = mount.destination.as_deref().and_then(Syntax::of);
+        let Some((syntax, path)) = syntax.zip(mount.source.as_deref()) else { continue };
         match backends.other_files.inspect(source, path).await {
             Ok(OtherPath::Text { content, .. }) => sites.extend(syntax.parse(&content)),
             // It was mounted after the approval. The plan says of each proxy that it was not read.
@@ -93,11 +131,11 @@ async fn read_sites(
 
 /// A proxy without a port at all addresses of the machine may be meant only for a VPN, or a tunnel that asks who comes.
 fn is_open_to_all(proxy: &OtherContainer) -> bool {
-    let host = &proxy.container["HostConfig"];
-    let ports = host["PortBindings"].as_object().into_iter().flat_map(Map::values);
-    let mut bindings = ports.filter_map(Value::as_array).flatten();
-    host["NetworkMode"] == "host"
-        || bindings.any(|it| matches!(it["HostIp"].as_str(), None | Some("" | "0.0.0.0" | "::")))
+    let inspection = Inspection::read(proxy);
+    let ports = inspection.host_config.as_ref().and_then(|host| host.port_bindings.as_ref());
+    let mut bindings = ports.into_iter().flat_map(BTreeMap::values).flatten().flatten();
+    inspection.uses_host_network()
+        || bindings.any(|it| matches!(it.host_ip.as_deref(), None | Some("" | "0.0.0.0" | "::")))
 }
 
 async fn list_machine_hosts(
@@ -106,7 +144,7 @@ async fn list_machine_hosts(
 ) -> Result<Vec<String>, BackendError> {
     let mut hosts = Vec::from_iter(backends.host.lan_addresses().await?.iter().map(ToString::to_string));
     hosts.extend(GATEWAY_HOSTS.map(String::from));
-    if proxy.container["HostConfig"]["NetworkMode"] == "host" {
+    if Inspection::read(proxy).uses_host_network() {
         hosts.extend(LOOPBACK_HOSTS.map(String::from));
     }
     Ok(hosts)
