@@ -20,7 +20,7 @@ use crate::manifests::{app, secret, with};
 use crate::shared_databases::user;
 use crate::simulation::Simulation;
 
-type World = hearth_simulation::Simulation;
+type Running = hearth_simulation::Simulation;
 
 const OLD: &str = "1";
 const NEW: &str = "2";
@@ -61,61 +61,63 @@ fn installed() -> Simulation {
     simulation
 }
 
-fn stored(world: &World) -> Value {
-    world.store().get(&key("App", "notes")).unwrap().to_value()
+fn stored(simulation: &Running) -> Value {
+    simulation.store().get(&key("App", "notes")).unwrap().to_value()
 }
 
-fn update(world: &World) -> Value {
-    stored(world)["status"]["update"].take()
+fn update(simulation: &Running) -> Value {
+    stored(simulation)["status"]["update"].take()
 }
 
 fn directory(app: &Value, path: &str) -> DataDir {
     DataDir { instance: app["metadata"]["uid"].as_str().unwrap().to_owned(), path: path.to_owned() }
 }
 
-fn starts(world: &World, app: &Value) -> String {
-    world.machine.read_data(&directory(app, "data")).remove("starts").unwrap_or_default()
+fn starts(simulation: &Running, app: &Value) -> String {
+    simulation.machine.read_data(&directory(app, "data")).remove("starts").unwrap_or_default()
 }
 
-fn copies(world: &World) -> Vec<Value> {
-    let apps = world.store().list(&Query::of_kind("App")).items;
+fn copies(simulation: &Running) -> Vec<Value> {
+    let apps = simulation.store().list(&Query::of_kind("App")).items;
     apps.iter()
         .map(|app| app.to_value())
         .filter(|app| app["metadata"]["labels"][TRIAL_OF].is_string())
         .collect()
 }
 
-fn wait_until(world: &mut World, is_reached: impl Fn(&World) -> bool) {
+fn wait_until(simulation: &mut Running, is_reached: impl Fn(&Running) -> bool) {
     for _ in 0..80 {
-        if is_reached(world) {
+        if is_reached(simulation) {
             return;
         }
-        world.wait(PAUSE).unwrap();
+        simulation.wait(PAUSE).unwrap();
     }
-    panic!("the trial did not get that far\n{}", world.describe_objects());
+    panic!("the trial did not get that far\n{}", simulation.describe_objects());
 }
 
 /// Waits until the update has ended and no copy is left.
-fn finish(world: &mut World) -> Value {
-    wait_until(world, |world| update(world)["finishedAt"].is_string() && copies(world).is_empty());
-    assert!(all_containers(&world.machine).iter().all(|container| !container.name.contains("trial")));
-    update(world)
+fn finish(simulation: &mut Running) -> Value {
+    wait_until(simulation, |simulation| {
+        update(simulation)["finishedAt"].is_string() && copies(simulation).is_empty()
+    });
+    assert!(all_containers(&simulation.machine).iter().all(|container| !container.name.contains("trial")));
+    update(simulation)
 }
 
 /// Requests a trial, and returns the copy once the trial waits for a decision.
 fn try_manually(simulation: &mut Simulation) -> Value {
     simulation.apply(&notes(NEW, &json!({ TRIAL_REQUESTED_AT: "now" })));
-    wait_until(simulation, |world| update(world)["trial"]["awaitsDecisionSince"].is_string());
+    wait_until(simulation, |simulation| update(simulation)["trial"]["awaitsDecisionSince"].is_string());
     simulation.wait(PAUSE).unwrap();
     copies(simulation).pop().unwrap()
 }
 
-fn expect_held_without_downtime(world: &mut World) {
-    let update = finish(world);
+fn expect_held_without_downtime(simulation: &mut Running) {
+    let update = finish(simulation);
     assert_eq!([&update["phase"], &update["trial"]["phase"]], ["Aborted", "Failed"], "{update}");
     assert!(update["held"] == true && update["downtimeSeconds"].is_null(), "{update}");
     assert_eq!(
-        starts(world, &stored(world)),
+        starts(simulation, &stored(simulation)),
         OLD,
         "the app was restarted, or the new version ran on its data"
     );
@@ -141,7 +143,7 @@ fn update_continues_if_old_version_fails_on_copy_too() {
     let mut simulation = installed();
     simulation.machine.set_behaviour(&image(OLD), Behaviour::Unhealthy);
     simulation.apply(&automatic(BROKEN));
-    wait_until(&mut simulation, |world| update(world)["snapshot"].is_string());
+    wait_until(&mut simulation, |simulation| update(simulation)["snapshot"].is_string());
     let update = update(&simulation);
     assert_eq!(update["trial"]["phase"], "Inconclusive", "{update}");
     assert!(update["warnings"].to_string().contains("could not be tested on a copy"), "{update}");
@@ -151,10 +153,10 @@ fn update_continues_if_old_version_fails_on_copy_too() {
 fn fail_once(simulation: &mut Simulation, manifest: &Value) -> Value {
     simulation.machine.set_behaviour(&image(NEW), Behaviour::Unhealthy);
     simulation.apply(manifest);
-    wait_until(simulation, |world| update(world)["trial"]["message"].is_string());
+    wait_until(simulation, |simulation| update(simulation)["trial"]["message"].is_string());
     simulation.machine.reset_behaviour(&image(NEW));
-    wait_until(simulation, |world| {
-        update(world)["trial"]["awaitsDecisionSince"].is_string() && copies(world).len() == 1
+    wait_until(simulation, |simulation| {
+        update(simulation)["trial"]["awaitsDecisionSince"].is_string() && copies(simulation).len() == 1
     });
     let trial = update(simulation)["trial"].take();
     assert!(trial["phase"] == "Passed" && trial["message"].is_null(), "{trial}");
@@ -182,8 +184,8 @@ fn copy_gets_own_database_with_dump_of_the_app() {
     simulation.machine.write_on_start("postgres:17", "jobs", "x");
     let copy = fail_once(&mut simulation, &with_database(NEW, &json!({ TRIAL_REQUESTED_AT: "now" })));
     let live = stored(&simulation);
-    let jobs = |world: &World, app: &Value, path: &str| {
-        world.machine.read_data(&directory(app, path)).remove("jobs")
+    let jobs = |simulation: &Running, app: &Value, path: &str| {
+        simulation.machine.read_data(&directory(app, path)).remove("jobs")
     };
     assert_eq!(jobs(&simulation, &live, "db@trial").as_deref(), Some("x"));
     assert_eq!(jobs(&simulation, &copy, "db@dump").as_deref(), Some("xx"));
@@ -207,8 +209,8 @@ fn trial_without_disk_space_has_no_result() {
     let mut simulation = installed();
     simulation.machine.set_disk_full(&directory(&stored(&simulation), "data"), true);
     simulation.apply(&notes(NEW, &json!({ TRIAL_REQUESTED_AT: "now" })));
-    wait_until(&mut simulation, |world| {
-        update(world)["trial"]["phase"] == "Inconclusive" && copies(world).is_empty()
+    wait_until(&mut simulation, |simulation| {
+        update(simulation)["trial"]["phase"] == "Inconclusive" && copies(simulation).is_empty()
     });
     let trial = update(&simulation)["trial"].take();
     assert!(trial["message"].to_string().contains("not enough disk space"), "{trial}");
@@ -220,7 +222,7 @@ fn app_restarts_while_trial_waits_for_decision() {
     let mut simulation = installed();
     try_manually(&mut simulation);
     simulation.apply(&notes(NEW, &json!({ TRIAL_REQUESTED_AT: "now", RESTART_REQUESTED_AT: "now" })));
-    wait_until(&mut simulation, |world| starts(world, &stored(world)) == "11");
+    wait_until(&mut simulation, |simulation| starts(simulation, &stored(simulation)) == "11");
     assert!(update(&simulation)["trial"]["awaitsDecisionSince"].is_string());
 }
 
@@ -277,7 +279,7 @@ fn copy_is_deleted_with_its_app() {
     let mut simulation = installed();
     let copy = try_manually(&mut simulation);
     simulation.delete("App", "notes");
-    wait_until(&mut simulation, |world| copies(world).is_empty());
+    wait_until(&mut simulation, |simulation| copies(simulation).is_empty());
     assert_eq!(starts(&simulation, &copy), "");
 }
 

@@ -67,7 +67,9 @@ impl KeptApp {
         }
         let history = store.history(&app.key()).await?;
         let last = history.into_iter().rfind(|row| row.uid == app.uid() && row.spec.is_object());
-        let Some(last) = last.filter(|row| find_past_node(row).as_ref() == Some(&self.node)) else { return Ok(None) };
+        let Some(last) = last.filter(|row| find_past_node(row).as_ref() == Some(&self.node)) else {
+            return Ok(None);
+        };
         app.body.insert("spec".into(), last.spec);
         app.body.remove("status");
         (app.metadata.owner_references, app.metadata.finalizers) = (None, None);

@@ -30,7 +30,7 @@ pub(super) fn check(home: &mut Home, reports: &Reports, truth: &Truth) {
     violations.extend(unexplained.iter().map(|issue| format!("no real fault explains {issue}")));
     for app in App::ALL {
         let is_down = reports.should_run(app) && !truth.opens(app);
-        // Whoever has paused an app may also have stopped it.
+        // A user who has paused an app may also have stopped it.
         if is_down && !home.model.app(app).is_paused && reports.issues_of(app).next().is_none() {
             violations.push(format!("{app:?} can't be opened, but no issue affects it"));
         }

@@ -74,7 +74,7 @@ async fn stopping_the_app_ends_the_wait() {
 }
 
 #[tokio::test]
-async fn long_wait_ends_with_a_page_only_for_browsers() {
+async fn expired_wait_ends_with_a_page_only_for_browsers() {
     let (requests, route, _folder) = held(BRIEFLY).await;
     assert_eq!(requests.wait(route.uid()).await, Decision::Refuse);
     for (accepted, has_page) in [("text/html,*/*", true), ("application/json", false)] {
