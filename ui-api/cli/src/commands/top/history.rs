@@ -59,7 +59,8 @@ pub(super) async fn run(
     let machine =
         match client.call_raw(ShowMachineUsage { query: MachineUsageQuery { period, node: None } }).await {
             Err(error) if error.is_forbidden() => Value::Null,
-            answer => only.is_none().then_some(answer?.json).unwrap_or_default(),
+            Ok(_) if only.is_some() => Value::Null,
+            answer => answer?.json,
         };
     if args.output.is_some() {
         out.json(&json!({ "machine": machine, "items": apps.json["items"] }));
