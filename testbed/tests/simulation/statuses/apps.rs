@@ -40,7 +40,10 @@ pub(super) fn perform(home: &mut Home, app: App, action: AppAction) {
     if home.patch_spec(&app.path(), &spec)
         && let AppAction::Configure(color) = action
     {
-        home.model.app(app).color = Some(color);
+        // The installer replaces an unset variable with its default. The server warns that the value then has no effect.
+        let is_used =
+            home.find(&app.path()).is_some_and(|it| text(&it["spec"]["compose"]).contains("${COLOR"));
+        home.model.app(app).color = is_used.then_some(color);
     }
 }
 

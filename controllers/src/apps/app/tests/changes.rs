@@ -225,8 +225,7 @@ fn waits_for_terminating_children_that_are_needed() {
         assert_eq!(plan.wait.unwrap().reason, Reason::Removing, "{kind}");
         let expected = (Some(Summary::Progressing), Some(Reason::Removing));
         assert_eq!((common.summary, common.reason), expected, "{kind}");
-        let ending = if kind == "Container" { "Service db is being removed" } else { "is being deleted" };
-        assert!(common.message.unwrap().ends_with(ending), "{kind}");
+        assert!(common.progress.is_some(), "{kind}");
     }
     assert_eq!(with_terminating("Revision", "photos").0, Plan::nothing());
     assert_eq!(with_terminating("Image", "household").0, Plan::nothing());

@@ -62,7 +62,7 @@ fn list_missing(home: &mut Home, reports: &Reports, truth: &Truth, app: App, sto
     if app == App::Blog && !entries(&reports.overview["unapplied"]).is_empty() {
         return missing;
     }
-    if model.color.is_some_and(|color| color.to_string() != service.color) && !waits("values") {
+    if model.color.is_some_and(|color| color.to_string() != service.color) && !waits("COLOR") {
         missing.push(format!("has the color {} instead of {:?}", service.color, model.color));
     }
     if app == App::Blog && model.version != Version::find(app, text(&spec["compose"])) {
