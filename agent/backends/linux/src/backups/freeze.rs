@@ -40,7 +40,8 @@ use rewrites::Rewrites;
 
 /// A process that waits for a busy disk freezes only when its system call returns.
 const SETTLING_TIME: Duration = Duration::from_secs(5);
-/// With cgroup v1, freezing can get stuck while a health check starts. Thawing and freezing again resolves that.
+/// With cgroup v1, a health check that starts can make a freeze get stuck, or make the cgroup report that it is still
+/// freezing. Thawing and freezing again resolves that.
 const ATTEMPTS: usize = 3;
 /// How many freezes may catch the app rewriting a file. Each of them ends before anything is copied.
 const REWRITE_ATTEMPTS: usize = 10;
@@ -189,7 +190,7 @@ impl AppCopy<'_> {
         dumps: &[Dump],
         rewrites: &Rewrites,
     ) -> Result<(), Unsealed> {
-        for _ in 0..ATTEMPTS {
+        for attempt in 1..=ATTEMPTS {
             let limit = FREEZE_LIMIT.saturating_sub(self.frozen_for);
             let mut guard = Guard::start(cgroups, &self.freezer.record, limit)?;
             let started_at = Instant::now();
@@ -204,6 +205,8 @@ impl AppCopy<'_> {
                 Some(Ok(())) if has_stayed_frozen => return Ok(()),
                 Some(_) if elapsed >= limit => return Err(FreezeFailure::TimedOut.into()),
                 Some(Err(error)) if has_stayed_frozen => return Err(error),
+                // A dump can begin only once.
+                Some(_) if dumps.is_empty() && attempt < ATTEMPTS => {}
                 Some(_) => return Err(FreezeFailure::Interrupted.into()),
             }
         }
