@@ -40,8 +40,8 @@ use rewrites::Rewrites;
 
 /// A process that waits for a busy disk freezes only when its system call returns.
 const SETTLING_TIME: Duration = Duration::from_secs(5);
-/// With cgroup v1, a health check that starts can make a freeze get stuck, or make the cgroup report that it is still
-/// freezing. Thawing and freezing again resolves that.
+/// How often to freeze if the app does not halt, or does not stay frozen. With cgroup v1, freezing can get stuck while a
+/// health check starts.
 const ATTEMPTS: usize = 3;
 /// How many freezes may catch the app rewriting a file. Each of them ends before anything is copied.
 const REWRITE_ATTEMPTS: usize = 10;
