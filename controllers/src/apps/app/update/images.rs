@@ -22,18 +22,23 @@ use crate::apps::image::{is_unknown_image, pinned, pull_result};
 use crate::support::typed::ResourceExt;
 
 /// Returns the Images for the version in the spec, the running version, and the two versions that an update in progress
-/// can end with.
+/// can end with. A version on hold keeps the images that it has, but pulls none.
 pub(in crate::apps::app) fn needed_images(observed: &AppObservation) -> Vec<Object> {
     let (children, updates) = (&observed.children, &observed.updates);
     let is_rollback = updates.journal.transaction.as_ref().is_some_and(Transaction::is_rollback);
+    let is_held = updates.journal.transaction.is_none()
+        && updates.declared.as_ref().is_some_and(|it| updates.journal.holds_source(&it.version));
+    let is_present = |image: &Object| {
+        children.image(image.name()).and_then(|it| it.status.as_ref()).is_some_and(|status| status.present)
+    };
     let sources = [
-        (&updates.declared, false),
-        (&observed.source, false),
-        (&updates.fallback, false),
-        (&updates.target, is_rollback),
+        (&updates.declared, false, !is_held),
+        (&observed.source, false, true),
+        (&updates.fallback, false, true),
+        (&updates.target, is_rollback, true),
     ];
     let mut images: Vec<Object> = Vec::new();
-    for (source, needs_exact) in sources {
+    for (source, needs_exact, may_pull) in sources {
         let Some(source) = source else { continue };
         let rendering = observed.render(source);
         for service in rendering.services() {
@@ -45,7 +50,8 @@ pub(in crate::apps::app) fn needed_images(observed: &AppObservation) -> Vec<Obje
             // Only the tags in the spec are pulled again.
             let tagged = rendering.image(service, !source.is_kept);
             for image in [tagged].into_iter().chain(exact.map(|exact| rendering.image(&exact, false))) {
-                if !images.iter().any(|known| known.name() == image.name()) {
+                let is_new = images.iter().all(|known| known.name() != image.name());
+                if is_new && (may_pull || is_present(&image)) {
                     images.push(image);
                 }
             }
