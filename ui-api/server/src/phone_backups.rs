@@ -156,11 +156,16 @@ impl Records {
         self.uploads.retain(|_, time| !schedule::is_in_future(*time, now));
         let known = self.uploads.get(key).copied();
         let since = known.unwrap_or(setting.since);
-        if let Some(last) = self.searches.get(key).filter(|last| !last.is_due(occasion, since, now)) {
-            return last.result;
-        }
         let (at, folder) = locate(store, share, &setting.path).ok_or(Obstacle::FolderUnavailable)?;
-        if let Some(disk) = find_resting_disk(store, backends, &folder, occasion).await? {
+        let resting_disk = find_resting_disk(store, backends, &folder, occasion).await;
+        if let Some(last) = self.searches.get(key).filter(|last| !last.is_due(occasion, since, now)) {
+            // A search is expensive, but one lookup shows whether the folder was renamed or has returned.
+            let was_missing = last.result == Err(Obstacle::FolderMissing);
+            if !matches!(resting_disk, Ok(None)) || was_missing == is_missing(store, backends, &at).await {
+                return last.result;
+            }
+        }
+        if let Some(disk) = resting_disk? {
             // The folder cannot have returned without waking its disk.
             return if self.searches.get(key).is_some_and(|last| last.result == Err(Obstacle::FolderMissing)) {
                 Err(Obstacle::FolderMissing)

@@ -42,9 +42,7 @@ impl Search {
             // Only a search after the deadline can show that the deadline was missed.
             _ if is_overdue(now) && !is_overdue(self.at) => Duration::ZERO,
             Occasion::Request => REQUEST_INTERVAL.max(self.duration * REST_FACTOR),
-            Occasion::Background if is_overdue(now) || self.result == Err(Obstacle::FolderMissing) => {
-                OVERDUE_INTERVAL
-            }
+            Occasion::Background if is_overdue(now) => OVERDUE_INTERVAL,
             Occasion::Background => BACKGROUND_INTERVAL,
         };
         now.duration_since(self.at).unsigned_abs() >= interval
