@@ -156,6 +156,11 @@ impl Situation {
         )
     }
 
+    /// Whether the item's disk is unavailable, which is an issue already.
+    pub(crate) fn is_unavailable(&self, item: &str) -> bool {
+        self.items.iter().any(|data| data.item == item && data.site.is_missing)
+    }
+
     fn locate<'a>(&self, target: &'a BackupTarget) -> Located<'a> {
         let status = target.status.clone().unwrap_or_default();
         let (hardware, mut presence) =

@@ -69,7 +69,11 @@ impl Site {
         }
         let pairs =
             self.hardware.iter().flat_map(|one| target.hardware.iter().map(move |other| (one, other)));
-        let separations = pairs.map(|(one, other)| compare(one, other, self.node == target.node));
+        // A local disk is no server, even while nothing else is known about it.
+        let separations = pairs.map(|(one, other)| match other.class {
+            HardwareClass::Server if self.is_missing => Separation::Apart,
+            _ => compare(one, other, self.node == target.node),
+        });
         // A server counts as being there, although it may be the one that has just gone.
         let is_in_doubt =
             self.may_be_remote && target.hardware.iter().any(|it| it.class == HardwareClass::Server);

@@ -45,9 +45,12 @@ pub(super) async fn check_backups(store: &Store, machine: &MachineAccess) -> Vec
     let safety = situation.assess();
     let has_issue = |target: &str| situation.reports_fault(target) || is_on_missing_disk(store, target);
     let check = |&(name, rating, next): &(&str, Rating, Advice)| {
-        let is_reported = |item: &ItemSafety| {
-            matches!(rating, Rating::Missing | Rating::Disconnected | Rating::Overdue)
-                && item.backups.iter().any(|backup| backup.rating == rating && has_issue(&backup.target))
+        let is_reported = |item: &ItemSafety| match rating {
+            Rating::Missing | Rating::Disconnected | Rating::Overdue => {
+                item.backups.iter().any(|backup| backup.rating == rating && has_issue(&backup.target))
+            }
+            Rating::UnknownHardware => situation.is_unavailable(&item.item),
+            _ => false,
         };
         let items =
             Vec::from_iter(safety.items.iter().filter(|item| item.rating == rating && !is_reported(item)));
