@@ -287,23 +287,22 @@ fn summary_of(child: &Child) -> Option<Summary> {
     }
 }
 
+/// Quotes a child that has a problem.
 fn message_of(child: &Child) -> Text {
     let (kind, name) = (&child.object.kind, child.object.name());
     let message = child.status.as_ref().and_then(|status| status.message.clone()).unwrap_or_default();
     let labels = child.object.metadata.labels.as_ref().filter(|_| child.object.is::<Container>());
     if let Some(name) = labels.and_then(|all| all.get(SERVICE)).map(String::as_str) {
-        return match summary_of(child) {
-            Some(Summary::Removing) => text!(ServiceIsBeingRemoved, "Service {name} is being removed"),
-            Some(_) if !message.is_empty() => quote_service(name, &message),
-            _ => text!(ServiceIsNotReady, "Service {name} is not ready yet"),
+        return if message.is_empty() {
+            text!(ServiceIsNotReady, "Service {name} is not ready yet")
+        } else {
+            quote_service(name, &message)
         };
     }
-    match summary_of(child) {
-        Some(Summary::Removing) => text!(ChildIsBeingDeleted, "{kind} {name} is being deleted"),
-        Some(_) if !message.is_empty() => {
-            text!(ChildReports, "{kind} {name}: {message}")
-        }
-        _ => text!(ChildNotReady, "{kind} {name} is not ready yet"),
+    if message.is_empty() {
+        text!(ChildNotReady, "{kind} {name} is not ready yet")
+    } else {
+        text!(ChildReports, "{kind} {name}: {message}")
     }
 }
 
