@@ -34,6 +34,7 @@ use kube::core::object::HasStatus;
 use serde_json::Value;
 
 use crate::accept_change::CANNOT_ACCEPT;
+use crate::object::Object;
 
 mod outcome;
 mod plan;
@@ -84,6 +85,11 @@ pub trait Controller: Send + Sync + 'static {
     /// What triggers a reconcile besides a change of the object itself.
     fn watches(&self) -> Watches {
         Watches::default()
+    }
+
+    /// For a kind that is reconciled as a set: whether this change must not wait while others are collected.
+    fn is_urgent(_old: &Object, _new: &Object) -> bool {
+        false
     }
 
     /// Events of the backend. The engine subscribes again when the stream ends.

@@ -79,6 +79,7 @@ pub(crate) struct ControllerRunner {
     name: &'static str,
     /// Whether all objects of the kind are reconciled together.
     is_set: bool,
+    is_urgent: fn(&Object, &Object) -> bool,
     kind: KindInfo,
     store: Store,
     clock: Arc<dyn Clock>,
@@ -138,6 +139,7 @@ impl ControllerRunner {
             controller: Arc::new(controller),
             name: C::NAME,
             is_set: <C::Subject as Subject<C::Kind>>::IS_SET,
+            is_urgent: C::is_urgent,
             slow_steps: SlowSteps::new(queue.clone(), clock.clone(), pool.clone()),
             pool,
             queue,

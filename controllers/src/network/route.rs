@@ -255,6 +255,10 @@ impl Controller for RouteController {
         Watches { owned: Vec::new(), related }
     }
 
+    fn is_urgent(old: &Object, new: &Object) -> bool {
+        holds::is_switched(old, new)
+    }
+
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let observed = self.proxy.read().await.map_err(unavailable)?;
         let routes = self.store.read_all::<Route>(&Query::of::<Route>()).map_err(Unavailable)?;

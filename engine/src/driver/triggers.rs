@@ -57,7 +57,7 @@ impl ControllerRunner {
             lock(&self.debounce).record_change(owner_uid(&object.metadata), self.clock.elapsed());
         }
         if is_own_change {
-            self.enqueue_object(object);
+            self.enqueue_object(change.old.as_deref(), object);
         }
         let retry_now = !is_unavailable(object);
         if watches.owned.contains(&object.kind.as_str()) {
@@ -115,12 +115,14 @@ impl ControllerRunner {
     }
 
     /// An object whose desired state changed has priority. If the kind is reconciled as a set, changes are collected
-    /// first.
-    fn enqueue_object(&self, object: &Object) {
-        if self.is_set {
-            self.enqueue_set();
-        } else {
+    /// first, unless the controller calls this one urgent.
+    fn enqueue_object(&self, old: Option<&Object>, object: &Object) {
+        if !self.is_set {
             self.queue.add_urgent(object.key());
+        } else if old.is_some_and(|old| (self.is_urgent)(old, object)) {
+            self.queue.add_urgent(self.set_key());
+        } else {
+            self.enqueue_set();
         }
     }
 

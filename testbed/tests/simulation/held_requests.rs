@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use hearth_backends::proxy::RouteAction;
 use hearth_backends::volumes::DataDir;
+use hearth_engine::Clock;
 use hearth_fake::{Behaviour, FILMS_UUID};
 use hearth_meta::labels::{RESTART_REQUESTED_AT, ROLLBACK};
 use hearth_simulation::crash::{Change, CrashPoint, for_each_crash};
@@ -74,6 +75,22 @@ fn watch_visits(simulation: &mut Simulation, seconds: u64) -> Vec<u16> {
     }
     codes.dedup();
     codes
+}
+
+#[test]
+fn hold_ends_without_waiting_for_other_route_changes() {
+    let mut simulation = installed();
+    simulation.apply(&restarted());
+    let mode = |it: &Simulation| it.store().get(&key("Route", "notes")).unwrap().spec()["mode"].clone();
+    while !is_held(&simulation) || mode(&simulation) == "Hold" {
+        simulation.step();
+    }
+    let reopened_at = simulation.clock.elapsed();
+    while is_held(&simulation) {
+        simulation.step();
+    }
+    let delay = simulation.clock.elapsed().saturating_sub(reopened_at);
+    assert!(delay < Duration::from_millis(150), "{delay:?}");
 }
 
 #[derive(Clone, Copy, Debug)]

@@ -8,6 +8,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use hearth_backends::proxy::{Gate, ObservedProxy, ObservedRoute, PortRoute, RouteAction};
+use hearth_engine::Object;
 use hearth_engine::controller::{Comparison, Desired};
 use hearth_kinds::Route;
 use hearth_kinds::route::RouteMode;
@@ -64,6 +65,13 @@ impl RouteController {
         });
         draining
     }
+}
+
+/// Whether a hold begins or ends. That needs no reload, and visitors are waiting for it.
+pub(super) fn is_switched(old: &Object, new: &Object) -> bool {
+    use RouteMode::{Hold, Upstream};
+    let mode = |route: &Object| route.spec_of::<Route>().map(|spec| spec.mode);
+    matches!((mode(old), mode(new)), (Some(Upstream), Some(Hold)) | (Some(Hold), Some(Upstream)))
 }
 
 /// Returns the action with which the proxy currently forwards a route's requests to a container.
