@@ -20,6 +20,8 @@ use crate::error::none_if_absent;
 
 /// How long a caller waits for a check. It gets the result of a slower one with its next call.
 const PATIENCE: Duration = Duration::from_millis(700);
+/// Most checks end within milliseconds, and requests may be waiting for the result. The pauses grow from this one.
+const FIRST_POLL_INTERVAL: Duration = Duration::from_millis(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 const OVERDUE_POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// A closed port refuses at once. This is for one whose packets are dropped.
@@ -112,11 +114,13 @@ impl Docker {
 
     /// The exit code; `None` if the container was removed meanwhile.
     async fn wait_for_exit(&self, exec: &str, interval: Duration) -> Result<Option<i64>, BackendError> {
+        let mut pause = FIRST_POLL_INTERVAL;
         loop {
             let inspection = async { none_if_absent(self.api.inspect_exec(exec).await) };
             match self.read(inspection).await? {
                 Some(state) if state.running == Some(true) || state.exit_code.is_none() => {
-                    sleep(interval).await
+                    sleep(pause).await;
+                    pause = interval.min(pause * 3 / 2);
                 }
                 state => return Ok(state.and_then(|state| state.exit_code)),
             }
