@@ -74,8 +74,10 @@ def measure_hold_check(folder: Path, image: str, host: str, first_port: int, rou
     addresses = {"with": f"127.0.0.1:{first_port}", "without": f"127.0.0.1:{first_port + 1}"}
     config = folder / "hold-check.json"
     config.write_text(json.dumps(build_config(folder, addresses, f"127.0.0.1:{first_port + 2}")))
+    mounts = json.loads(run("docker", "inspect", "--format", "{{json .Mounts}}", PROXY))
+    binds = [f"--volume={mount['Source']}:{mount['Destination']}:ro" for mount in mounts if mount["Type"] == "bind"]
     run(
-        "docker", "run", "--detach", "--name", COPY, "--network", "host", "--volumes-from", f"{PROXY}:ro",
+        "docker", "run", "--detach", "--pull", "never", "--name", COPY, "--network", "host", *binds,
         "--volume", f"{config}:/hold-check.json:ro", "--env", "XDG_DATA_HOME=/tmp", "--env", "XDG_CONFIG_HOME=/tmp",
         image, "caddy", "run", "--config", "/hold-check.json",
     )
