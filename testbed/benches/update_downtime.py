@@ -32,8 +32,8 @@ CLIENTS = 4
 PAUSE = 0.04
 # Longer than Hearth lets a request wait. A short timeout would round the downtime to its multiples.
 TIMEOUT = 40
-# For this long, Hearth counts the route changes of earlier rounds as a burst, and delays further ones.
-SETTLE = 10
+# Lets the app's first health check and the work after an operation finish.
+SETTLE = 2
 
 # `page` is None if the request failed.
 Request = namedtuple("Request", "sent_at ended_at page")
@@ -138,7 +138,7 @@ def run_operations(args, address, host, has_data, operate):
     for operation, version, setting in list_operations(has_data):
         services = render(args, has_data, version, setting)
         results[operation] = observe(address, host, lambda: operate(operation, services))
-        time.sleep(2)
+        time.sleep(SETTLE)
     return results
 
 
