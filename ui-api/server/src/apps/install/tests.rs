@@ -1,6 +1,6 @@
 use hearth_api::install::InstallPlan;
 use hearth_charts::import::{ImportRequest, import, import_own_file};
-use hearth_charts::package::embedded_packages;
+use hearth_charts::package::{EmbeddedPackage, embedded_packages};
 use hearth_kinds::permissions::{Permissions, Protocol};
 use serde_json::{Value, json};
 
@@ -9,9 +9,12 @@ use super::observe::{Observed, RemovedApp, TakenPort};
 use super::source::{raw_file, sibling_url};
 use super::web_port::Availability;
 
+fn embedded(name: &str) -> &'static EmbeddedPackage {
+    embedded_packages().iter().find(|package| package.name == name).unwrap()
+}
+
 pub(super) fn plan(name: &str, request: Value, change: impl FnOnce(&mut Observed)) -> InstallPlan {
-    let embedded = embedded_packages().iter().find(|package| package.name == name).unwrap();
-    let package = Package::parse(&embedded.files()).unwrap();
+    let package = Package::parse(&embedded(name).files()).unwrap();
     let mut observed = Observed::example(&package);
     change(&mut observed);
     super::plan::plan(&package.into(), &serde_json::from_value(request).unwrap(), &observed)
@@ -142,7 +145,7 @@ fn sibling_urls_stay_in_folder_of_raw_file() {
 
 /// An embedded package with one field of its spec replaced.
 fn package_with(field: &str, value: Value) -> Result<Package, Vec<hearth_meta::Problem>> {
-    let mut files = embedded_packages()[0].files();
+    let mut files = embedded("adguard-home").files();
     let mut file = json!(Package::parse(&files)?.file);
     file["spec"][field] = value;
     files.insert("package.yaml".into(), file.to_string().into_bytes());
@@ -232,7 +235,7 @@ fn translations_change_neither_app_nor_digest() {
         let plan = super::plan::plan(&package.into(), &serde_json::from_value(json!({})).unwrap(), &observed);
         (plan.digest, json!(plan.app))
     };
-    let translated = Package::parse(&embedded_packages()[0].files()).unwrap();
+    let translated = Package::parse(&embedded("adguard-home").files()).unwrap();
     assert!(!translated.file.spec.translations.is_empty());
     assert_eq!(plan_of(translated), plan_of(package_with("translations", json!([])).unwrap()));
 }

@@ -11,7 +11,8 @@ use crate::apps::install::source::Source;
 use crate::apps::install::{Package, origin, plan};
 
 fn source(permissions: Value) -> Source {
-    let mut file = PackageFile::parse(embedded_packages().iter().next().unwrap().package).unwrap();
+    let embedded = embedded_packages().iter().find(|it| it.name == "adguard-home").unwrap();
+    let mut file = PackageFile::parse(embedded.package).unwrap();
     file.spec.permissions = serde_json::from_value(permissions).unwrap();
     file.spec.secrets = serde_json::from_value(json!([{"name": "KEY"}])).unwrap();
     let cache = |path: &str| package::DataPath { path: path.into(), class: package::DataClass::Cache };
