@@ -41,16 +41,19 @@ macro_rules! embed {
 }
 
 const EMBEDDED: &[EmbeddedPackage] = embed![
+    "actual-budget",
     "adguard-home",
     "audiobookshelf",
     "calibre-web",
     "changedetection",
+    "freshrss",
     "frigate",
     "gitea",
     "home-assistant",
     "homebridge",
     "immich",
     "jellyfin",
+    "mealie",
     "minecraft",
     "miniflux",
     "mosquitto",

@@ -28,13 +28,13 @@ test('an app is found by its purpose and read about, by keyboard on a phone', as
     cpu: t.search.labels.usage,
     dropbox: 'Nextcloud',
     adblock: 'AdGuard Home',
-    rss: 'Miniflux',
+    rss: 'FreshRSS',
   })) {
     await search.getByRole('textbox').fill(words);
     await expect(search.locator('.mantine-Spotlight-action').first()).toContainText(first);
   }
   await page.keyboard.press('Enter');
-  await expect(page).toHaveURL(/store\/miniflux$/);
+  await expect(page).toHaveURL(/store\/freshrss$/);
 });
 
 test('the Store says what the home has, and what would not work', { tag: '@long' }, async ({ ownHome, newUser }) => {

@@ -3,7 +3,7 @@
 use super::Container;
 
 const PASSWORD: &str = r#""a $HOME `b` \ #;""#;
-const PACKAGES: [&str; 6] = ["gitea", "n8n", "nextcloud", "ntfy", "paperless-ngx", "vaultwarden"];
+const PACKAGES: [&str; 7] = ["gitea", "mealie", "n8n", "nextcloud", "ntfy", "paperless-ngx", "vaultwarden"];
 
 /// What the program finds in its variables, and Gitea in its file. An empty `security` stands for no mail server.
 fn settings(package: &str, security: &str) -> String {
@@ -48,6 +48,7 @@ fn programs_get_no_mail_setting_without_a_server() {
 fn programs_get_the_mail_password_unchanged() {
     for (package, before, after) in [
         ("gitea", "PASSWD = \"\"\"", "\"\"\""),
+        ("mealie", "SMTP_PASSWORD=", ""),
         ("n8n", "N8N_SMTP_PASS=\"", "\""),
         ("nextcloud", "NC_mail_smtppassword=", ""),
         ("ntfy", "NTFY_SMTP_SENDER_PASS=", ""),
@@ -66,6 +67,7 @@ fn programs_get_the_mail_security_in_their_own_words() {
             "gitea",
             [r#"PROTOCOL = """smtp+starttls""""#, r#"PROTOCOL = """smtps""""#, r#"PROTOCOL = """smtp""""#],
         ),
+        ("mealie", ["SMTP_AUTH_STRATEGY=TLS", "SMTP_AUTH_STRATEGY=SSL", "SMTP_AUTH_STRATEGY=NONE"]),
         ("n8n", ["N8N_SMTP_STARTTLS=true", "N8N_SMTP_SSL=true", "N8N_SMTP_STARTTLS=false"]),
         ("nextcloud", ["NC_mail_smtpsecure=", "NC_mail_smtpsecure=ssl", "NC_mail_smtpsecure="]),
         (

@@ -36,6 +36,8 @@ test.each([
   ['dropbox', ['nextcloud', 'syncthing']],
   ['Google Photos', ['immich']],
   ['torrent', ['qbittorrent']],
+  ['ynab', ['actual-budget']],
+  ['rss', ['freshrss', 'miniflux']],
 ])('"%s" finds %s', (search, expected) => {
   expect(find(search)).toEqual(expected);
 });

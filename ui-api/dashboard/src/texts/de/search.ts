@@ -16,6 +16,7 @@ const NOTES = 'notizen notizbuch';
 
 export const search: Translation['search'] = {
   apps: withEnglish(english.apps, {
+    actualbudget: 'haushaltsbuch geld finanzen ausgaben',
     adguard: ADVERTS,
     audiobookshelf: 'hörbücher',
     bitwarden: PASSWORDS,

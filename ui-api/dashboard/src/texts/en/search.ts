@@ -15,6 +15,7 @@ const NOTES = 'notes notebook evernote onenote';
 export const search = {
   /** What an app does and which services it can replace, by its id in `lib/known-apps.ts`. */
   apps: {
+    actualbudget: 'budget money finances expenses spending bank ynab',
     adguard: `${ADVERTS} parental control`,
     audiobookshelf: 'audiobooks podcasts audible',
     bitwarden: PASSWORDS,

@@ -16,6 +16,7 @@ const NOTES = 'notas cuaderno';
 
 export const search: Translation['search'] = {
   apps: withEnglish(english.apps, {
+    actualbudget: 'presupuesto dinero finanzas gastos',
     adguard: ADVERTS,
     audiobookshelf: 'audiolibros',
     bitwarden: PASSWORDS,

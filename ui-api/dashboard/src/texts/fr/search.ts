@@ -16,6 +16,7 @@ const NOTES = 'carnet';
 
 export const search: Translation['search'] = {
   apps: withEnglish(english.apps, {
+    actualbudget: 'argent comptes dépenses banque',
     adguard: ADVERTS,
     audiobookshelf: 'livres audio',
     bitwarden: PASSWORDS,
