@@ -1,9 +1,12 @@
 //! The manifests folder and Git sources, whose files the server applies.
 
+use hearth_kinds::GitSourceStatus;
 pub use hearth_kinds::git_source::PendingRemoval;
 use hearth_meta::{ObjectRef, Problem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+use crate::overview::Issue;
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct ManifestsReport {
@@ -80,4 +83,43 @@ pub struct AdoptedObject {
     pub differs: bool,
     /// The source that has managed it until now.
     pub managed_by: Option<String>,
+}
+
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
+pub struct RolloutQuery {
+    /// The commit's hash, or its beginning, in lowercase. Defaults to the branch's latest commit at the last poll.
+    pub commit: Option<String>,
+}
+
+/// How far a commit of a Git source is in effect.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Rollout {
+    pub phase: RolloutPhase,
+    /// The status of the GitSource.
+    pub status: GitSourceStatus,
+    /// The issues of the objects that the commit declares.
+    pub issues: Vec<Issue>,
+    /// The objects that do not run as the commit declares them.
+    pub waiting_for: Vec<ObjectRef>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum RolloutPhase {
+    /// The server has yet to fetch or apply the commit.
+    Pending,
+    /// The commit is applied, and its objects are starting or updating.
+    Progressing,
+    /// The commit is applied, and its objects run as declared.
+    Healthy,
+    /// The commit is invalid, or declares objects that must be adopted first.
+    Rejected,
+    /// The source is suspended, or waits for an admin's approval or for the confirmation of deletions.
+    Blocked,
+    /// An app's update was rolled back.
+    RolledBack,
+    /// An object has an issue that waiting does not end.
+    Unhealthy,
+    /// The commit is neither applied nor the branch's latest one.
+    Superseded,
 }

@@ -201,6 +201,7 @@ impl Command {
     fn waits(&self) -> bool {
         use Remote::{Apply, Delete, Install, Rollback, Set, Start, Stop, Uninstall, Upgrade, Wait};
         match self {
+            Self::Remote(Remote::Git(git)) => git.waits(),
             Self::Remote(verb) => matches!(
                 verb,
                 Apply(_)

@@ -8,7 +8,9 @@ use crate::doctor::{ConfirmedTime, Report};
 use crate::endpoint::endpoints;
 use crate::jobs::ScheduledJob;
 use crate::machines::NodeQuery;
-use crate::manifests::{AdoptionRequest, ManifestsReport, RemovalRequest, SourceAdoption};
+use crate::manifests::{
+    AdoptionRequest, ManifestsReport, RemovalRequest, Rollout, RolloutQuery, SourceAdoption,
+};
 use crate::overview::Overview;
 use crate::problems::ProblemHistory;
 use crate::support::SupportReport;
@@ -85,6 +87,10 @@ endpoints! {
     /// Lets the manifests folder or a Git source manage the existing objects that it declares.
     AdoptDeclaredObjects: POST "/hearth/v1/manifests/adopt"
         { access: Admins, body: AdoptionRequest, returns: SourceAdoption }
+
+    /// Reports whether a commit of a Git source is applied and healthy, as `hearth git wait` does.
+    ShowRollout(name): GET "/hearth/v1/git-sources/{name}/rollout"
+        { access: Admins, query: RolloutQuery, returns: Rollout }
 
     /// Downloads a support bundle: a tar archive of objects, logs and diagnostics, with secrets removed.
     DownloadSupportBundle: GET "/hearth/v1/support-bundle" { access: Admins, returns: Binary }

@@ -17,6 +17,7 @@ use crate::wait;
 mod connect;
 mod decide;
 mod keys;
+mod rollout;
 mod status;
 
 /// Longer than the server's limits for a poll and a fetch together.
@@ -33,6 +34,13 @@ pub(super) struct Git {
     command: GitCommand,
 }
 
+impl Git {
+    /// Whether `--timeout` limits a wait instead of a request.
+    pub(super) fn waits(&self) -> bool {
+        matches!(self.command, GitCommand::Wait(_))
+    }
+}
+
 #[derive(Debug, Subcommand)]
 enum GitCommand {
     Connect(Box<connect::Connect>),
@@ -40,6 +48,7 @@ enum GitCommand {
     Status(Selection),
     /// Fetch and apply the latest commit now.
     Sync(Selection),
+    Wait(rollout::Wait),
     Adopt(decide::Adopt),
     Prune(decide::Prune),
     /// Show, export or import the age key for SOPS and the deploy keys.
@@ -95,6 +104,7 @@ pub(super) async fn run(args: Git, client: &Client, out: &Output) -> Outcome {
             let source = sync(&source.resolve(client).await?, client).await?;
             status::report_sync(&source, out)
         }
+        GitCommand::Wait(args) => Box::pin(rollout::wait(args, client, out)).await,
         GitCommand::Adopt(args) => Box::pin(decide::adopt(args, client, out)).await,
         GitCommand::Prune(args) => Box::pin(decide::prune(args, client, out)).await,
         GitCommand::Keys(command) => Box::pin(keys::run(command, client, out)).await,
@@ -110,11 +120,16 @@ fn target(name: &str) -> Result<Target, Failure> {
     crate::resource::parse_one(&[format!("gitsource/{name}")], SYSTEM)
 }
 
+async fn request_poll(target: &Target, client: &Client) -> Result<(), Failure> {
+    let request = json!({ RECONCILE_REQUESTED_AT: client.now().to_string() });
+    client.patch(target, &json!({ "metadata": { "annotations": request } })).await?;
+    Ok(())
+}
+
 /// Requests a poll, and returns the source once its status shows the result.
 async fn sync(name: &str, client: &Client) -> Result<GitSource, Failure> {
     let target = target(name)?;
-    let request = json!({ RECONCILE_REQUESTED_AT: client.now().to_string() });
-    client.patch(&target, &json!({ "metadata": { "annotations": request } })).await?;
+    request_poll(&target, client).await?;
     wait_for_status(&target, client, |source| {
         let request = source.metadata.annotations.as_ref().and_then(|all| all.get(RECONCILE_REQUESTED_AT));
         source.status.as_ref().is_some_and(|status| {

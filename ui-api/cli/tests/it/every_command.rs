@@ -169,6 +169,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("git connect https://git.example/me/homelab.git", "/status/appliedCommit"),
     ("git status", "/items/0/status/ageRecipient"),
     ("git sync", "/status/appliedCommit"),
+    ("git wait", "/phase"),
     ("git adopt --dry-run", "/commit"),
     ("git prune", "/objects"),
     ("git keys show", "/ageRecipient"),

@@ -55,15 +55,19 @@ impl FullServer {
         Self::serve(tempfile::tempdir().unwrap(), Machine::new(clock), manifests).await
     }
 
-    /// With an existing data directory and machine.
-    pub(crate) async fn serve(folder: TempDir, machine: Machine, manifests: Option<&str>) -> Self {
-        let config = Config {
+    pub(crate) fn config(folder: &TempDir) -> Config {
+        Config {
             edge_http_port: 18080,
             edge_https_port: 18443,
             caddy_image: None,
-            manifests: manifests.map(|name| folder.path().join(name)),
             ..Config::for_fake_machine(folder.path())
-        };
+        }
+    }
+
+    /// With an existing data directory and machine.
+    pub(crate) async fn serve(folder: TempDir, machine: Machine, manifests: Option<&str>) -> Self {
+        let config =
+            Config { manifests: manifests.map(|name| folder.path().join(name)), ..Self::config(&folder) };
         if let Some(folder) = &config.manifests {
             std::fs::create_dir(folder).unwrap();
         }

@@ -13,6 +13,7 @@ mod backup_status;
 mod backup_nas;
 mod full_server;
 mod git_keys;
+mod git_wait;
 mod files;
 mod app_files;
 mod doctor;

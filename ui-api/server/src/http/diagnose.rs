@@ -41,6 +41,7 @@ pub(super) fn routes() -> Router<ServerAuthorizer> {
         .endpoint::<diagnose::DecideManifestRemoval, _>(manifests::decide)
         .endpoint::<diagnose::ShowSupportReport, _>(support::show_report)
         .endpoint::<diagnose::AdoptDeclaredObjects, _>(manifests::adopt)
+        .endpoint::<diagnose::ShowRollout, _>(manifests::show_rollout)
         .endpoint::<diagnose::ShowMetrics, _>(monitoring::metrics)
         .endpoint::<diagnose::ShowOpenApi, _>(|| async { Json(hearth_api::openapi::document()) })
 }

@@ -98,9 +98,14 @@ pub(super) fn report_sync(source: &GitSource, out: &Output) -> Outcome {
         out.line(&format!("gitsource/{name} is at commit {}", short_commit(commit)));
         return Ok(Exit::Done);
     }
-    let failure = Failure::new(Exit::Unhealthy, format!("gitsource/{name}: {}", message_of(source)));
+    Err(sync_failure(source, Exit::Unhealthy))
+}
+
+/// Says why the source is not in sync, and what to do.
+pub(super) fn sync_failure(source: &GitSource, exit: Exit) -> Failure {
+    let failure = Failure::new(exit, format!("gitsource/{}: {}", name_of(source), message_of(source)));
     let hint = next_step(source).unwrap_or_else(|| "see `hearth git status`".to_owned());
-    Err(failure.with_details(list_details(&status)).hint(hint))
+    failure.with_details(list_details(&status_of(source))).hint(hint)
 }
 
 pub(super) fn message_of(source: &GitSource) -> String {

@@ -1,14 +1,19 @@
-//! The status of the manifests folder, and decisions about the removals and adoptions of all sources.
+//! The status of the manifests folder and of Git commits, and decisions about the removals and adoptions of all sources.
 
 use std::sync::Arc;
 
-use axum::Json;
+use axum::extract::{Path, Query};
 use axum::http::StatusCode;
-use hearth_api::manifests::{AdoptionRequest, ManifestsReport, RemovalRequest, SourceAdoption};
+use axum::{Extension, Json};
+use hearth_api::manifests::{
+    AdoptionRequest, ManifestsReport, RemovalRequest, Rollout, RolloutQuery, SourceAdoption,
+};
 use hearth_kinds::GitSource;
 use hearth_meta::text;
-use hearth_wire::ApiError;
+use hearth_wire::{ApiError, Caller};
 
+use super::overview::read_for;
+use crate::diagnose::rollout;
 use crate::http::state::{Authorized, ServerAccess};
 use crate::manifests::{AdoptionError, Inbox, RemovalDecision};
 
@@ -80,7 +85,30 @@ fn find_inbox(access: &ServerAccess, git_source: Option<&str>) -> Result<Option<
             .ok_or_else(|| not_found(text!(NoManifestsFolder, "this server has no manifests folder")))?;
         return Ok(Some(folder.inbox.clone()));
     };
-    let source = access.store().find::<GitSource>("", name);
-    let source = source.ok_or_else(|| not_found(text!(NoSuchGitSource, "there is no Git source {name}")))?;
+    let source = find_source(access, name)?;
     Ok(state.git_sources.inbox(&source))
+}
+
+fn find_source(access: &ServerAccess, name: &str) -> Result<Arc<GitSource>, ApiError> {
+    access.store().find::<GitSource>("", name).ok_or_else(|| {
+        ApiError::new(
+            StatusCode::NOT_FOUND,
+            "NotFound",
+            text!(NoSuchGitSource, "there is no Git source {name}"),
+        )
+    })
+}
+
+pub(super) async fn show_rollout(
+    Authorized(access): Authorized,
+    Extension(caller): Extension<Caller>,
+    Path(name): Path<String>,
+    Query(RolloutQuery { commit }): Query<RolloutQuery>,
+) -> Result<Json<Rollout>, ApiError> {
+    // The source is read first, so that the objects are at least as new as the commit that it reports.
+    let source = find_source(&access, &name)?;
+    let objects = access.store().all();
+    let issues = read_for(access.store(), access.state(), &caller).issues;
+    let commit = commit.as_deref().filter(|commit| !commit.is_empty());
+    Ok(Json(rollout::assess(&source, commit, &objects, issues)))
 }
