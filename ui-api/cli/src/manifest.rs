@@ -147,6 +147,7 @@ impl Manifests {
         for manifest in &self.items {
             let found = lint::check(&manifest.value, users.as_ref());
             problems.extend(found.into_iter().map(|problem| manifest.locate(problem)));
+            problems.extend(loader::check_encryption(&manifest.source));
         }
         if is_strict && !problems.is_empty() {
             return Err(self.rejection(problems, "nothing was changed"));

@@ -8,8 +8,11 @@ use std::collections::BTreeMap;
 
 use hearth_charts::admit;
 use hearth_kinds::{App, AppSpec, Folder, Settings, all};
+use hearth_meta::overrides::read_field;
 use hearth_meta::{KindInfo, Problem, SlowValidation};
 use serde_json::Value;
+
+use crate::package_settings;
 
 pub fn kinds(settings: &Settings) -> Vec<KindInfo> {
     let with_admission = |kind: KindInfo| match kind.kind {
@@ -67,12 +70,25 @@ fn example_app(spec: AppSpec) -> App {
     app
 }
 
+/// The warnings with which the server would accept a new object. Each starts with `KIND/NAME: `.
+pub(crate) fn find_warnings(object: &Value) -> Vec<String> {
+    let app = serde_json::from_value::<App>(object.clone()).ok();
+    let Some(app) = app.filter(|_| read_field(object, "kind") == "App") else { return Vec::new() };
+    let mut stored = example_app(app.spec);
+    stored.metadata.name = app.metadata.name;
+    app_warnings(&serde_json::json!(stored))
+}
+
 fn app_warnings(app: &Value) -> Vec<String> {
-    serde_json::from_value(app.clone())
-        .map(|app| {
-            hearth_controllers::apps::app::compose_warnings(&app).into_iter().map(String::from).collect()
-        })
-        .unwrap_or_default()
+    let Ok(app) = serde_json::from_value::<App>(app.clone()) else { return Vec::new() };
+    let name = app.metadata.name.as_deref().unwrap_or_default();
+    let ignored =
+        package_settings::find_ignored(&app.spec).into_iter().map(|it| format!("app/{name}: {}", it.problem));
+    hearth_controllers::apps::app::compose_warnings(&app)
+        .into_iter()
+        .map(String::from)
+        .chain(ignored)
+        .collect()
 }
 
 fn folder_warnings(folder: &Value) -> Vec<String> {

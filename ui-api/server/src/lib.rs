@@ -61,6 +61,7 @@ pub mod lint;
 pub mod log_query;
 mod network_disks;
 pub mod overrides;
+mod package_settings;
 pub mod phone_backups;
 pub mod private_file;
 #[cfg(test)]

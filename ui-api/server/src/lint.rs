@@ -9,6 +9,8 @@ use hearth_meta::problem::nearest;
 use serde::Deserialize;
 use serde_json::Value;
 
+use crate::{admission, package_settings};
+
 /// The fields that hold a username or a list of them, by kind.
 const USER_FIELDS: [(&str, &str); 5] = [
     ("App", "spec.access.people"),
@@ -24,16 +26,30 @@ pub fn declared_users<'a>(objects: impl Iterator<Item = &'a Value>) -> BTreeSet<
     users.filter_map(|user| user["metadata"]["name"].as_str()).map(str::to_owned).collect()
 }
 
-/// Returns an object's unknown users, undefined variables and wrong `mainPort`. Usernames are not checked if `users` is
-/// `None`.
+/// Returns an object's unknown users, undefined variables, wrong `mainPort`, and the essential settings of its
+/// `package.yaml` that it lacks. Usernames are not checked if `users` is `None`.
 pub fn check(object: &Value, users: Option<&BTreeSet<String>>) -> Vec<Problem> {
     let mut problems = users.map(|users| unknown_users(object, users)).unwrap_or_default();
     if object["kind"] == "App"
         && let Ok(app) = App::deserialize(object)
     {
         problems.extend(hearth_controllers::apps::app::lint(&app));
+        problems.extend(find_essential_settings(&app));
     }
     problems
+}
+
+/// Returns the warnings with which the server would accept an object, except those that [`check`] reports.
+pub fn server_warnings(object: &Value) -> Vec<String> {
+    let reported = App::deserialize(object).map(|app| find_essential_settings(&app)).unwrap_or_default();
+    let mut warnings = admission::find_warnings(object);
+    warnings.retain(|warning| !reported.iter().any(|problem| warning.ends_with(problem.message.as_str())));
+    warnings
+}
+
+fn find_essential_settings(app: &App) -> Vec<Problem> {
+    let ignored = package_settings::find_ignored(&app.spec).into_iter();
+    ignored.filter(|setting| setting.is_essential).map(|setting| setting.problem).collect()
 }
 
 fn unknown_users(object: &Value, users: &BTreeSet<String>) -> Vec<Problem> {

@@ -30,7 +30,7 @@ use detect::FileType;
 use files::{Content, Files, Node};
 pub use files::{Entry, FileTree};
 pub use manifest::Manifest;
-pub use sops::is_encrypted;
+pub use sops::{check_encryption, is_encrypted};
 use walk::Candidate;
 
 const MAX_OBJECTS: usize = 10_000;
@@ -259,6 +259,7 @@ impl Loader<'_> {
                 if self.bytes > MAX_TOTAL_BYTES {
                     return;
                 }
+                manifest.is_decrypted = is_decrypted;
                 let checked = match is_encrypted {
                     true if self.options.placeholder_secrets => sops::insert_placeholders(&mut manifest),
                     true => Err(sops::not_decrypted()),

@@ -38,7 +38,7 @@ pub(super) struct Diff {
     /// Also read the manifests in subdirectories.
     #[arg(short = 'R', long, requires = "file")]
     recursive: bool,
-    /// Treat warnings about unknown users, undefined variables and a wrong mainPort as errors.
+    /// Treat likely mistakes, such as an unknown user or an undefined variable, as errors.
     #[arg(long, requires = "file")]
     strict: bool,
     /// Output format.

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use hearth_server::admission::check_compose;
+use hearth_server::lint::server_warnings;
 use serde_json::json;
 
 use crate::exit::{Exit, Outcome};
@@ -24,7 +25,7 @@ pub(super) struct Validate {
     /// Also read the manifests in subdirectories.
     #[arg(short = 'R', long)]
     recursive: bool,
-    /// Treat warnings about unknown users, undefined variables and a wrong mainPort as errors.
+    /// Treat likely mistakes, such as an unknown user or an undefined variable, as errors.
     #[arg(long)]
     strict: bool,
 }
@@ -43,6 +44,8 @@ pub(super) fn run(args: &Validate, namespace: Option<&str>, out: &Output) -> Out
     if !problems.is_empty() {
         return Err(manifests.rejection(problems, "nothing was changed"));
     }
+    let warnings = manifests.items.iter().flat_map(|manifest| server_warnings(&manifest.value));
+    warnings.for_each(|warning| out.message(&format!("warning: {warning}")));
     manifests.lint(Some(BTreeSet::new()), args.strict, out)?;
     out.answer(json!({ "items": [] }));
     manifests.items.iter().for_each(|manifest| out.record(&manifest.target, "valid"));

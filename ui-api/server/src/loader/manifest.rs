@@ -14,6 +14,8 @@ pub struct Manifest {
     pub value: Value,
     /// Whether this is an encrypted Secret whose values were replaced with placeholders.
     pub is_placeholder: bool,
+    /// Whether its file is encrypted, and was decrypted for loading.
+    pub(super) is_decrypted: bool,
     document: Arc<Document>,
     /// The object's path in the document: empty, or `items[N]` in a `List`.
     path: String,
@@ -33,6 +35,7 @@ impl Manifest {
             file: file.to_owned(),
             value,
             is_placeholder: false,
+            is_decrypted: false,
             document,
             path,
             copied_files: BTreeMap::new(),

@@ -5,15 +5,16 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use hearth_charts::admit::{COMPOSE_NAMES, OVERRIDE_NAMES, find_references};
-use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
+use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE, PackageFile};
 use hearth_charts::{compose, text};
 use hearth_kinds::app::{MAX_FILES, MAX_FILES_BYTES};
 use hearth_meta::Problem;
+use hearth_meta::overrides::{read_field, write_field};
 use serde_json::{Value, json};
 
 use super::files::{Files, Node, TOO_LARGE, describe, join};
 use super::{Loader, Manifest, sops};
-use crate::admission::compose_variables;
+use crate::admission::{check_compose, compose_variables};
 
 /// The field of the problems with an App's directory.
 const PACKAGE_FIELD: &str = "spec.package.path";
@@ -81,6 +82,7 @@ impl Loader<'_> {
             let path = if path == compose_name { COMPOSE_FILE } else { path.as_str() };
             manifest.copied_files.insert(path.to_owned(), name);
         }
+        let described = copies.get(PACKAGE_FILE).and_then(|text| PackageFile::parse(text).ok());
         let Some(spec) = manifest.value["spec"].as_object_mut() else { return Ok(()) };
         spec.remove("package");
         spec.insert("compose".to_owned(), copies.remove(compose_name).into());
@@ -88,7 +90,18 @@ impl Loader<'_> {
             let files = copies.into_iter().map(|(path, content)| json!({ "path": path, "content": content }));
             spec.insert("files".to_owned(), files.collect());
         }
+        if let Some(package) = described {
+            add_main_service(&mut manifest.value, package.spec.main_service);
+        }
         Ok(())
+    }
+}
+
+/// Uses the main service of `package.yaml` if the App needs one and names none.
+fn add_main_service(app: &mut Value, name: String) {
+    const FIELD: &str = "spec.mainService";
+    if read_field(app, FIELD).is_null() && check_compose(app).iter().any(|problem| problem.field == FIELD) {
+        write_field(app, FIELD, name.into());
     }
 }
 

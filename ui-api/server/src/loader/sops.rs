@@ -2,6 +2,7 @@
 //! become a value.
 
 use hearth_meta::Problem;
+use hearth_meta::overrides::read_field;
 use serde_json::Value;
 
 use super::Manifest;
@@ -51,6 +52,50 @@ pub(super) fn insert_placeholders(manifest: &mut Manifest) -> Result<(), Problem
         )),
         None => Ok(()),
     }
+}
+
+/// Finds a Secret that is meant to be encrypted and is not, or whose ciphertext was edited. The problem has no position,
+/// because the source line that would be shown with it contains the value.
+pub fn check_encryption(manifest: &Manifest) -> Option<Problem> {
+    let document = manifest.as_written();
+    if manifest.is_decrypted || read_field(document, "kind") != "Secret" {
+        return None;
+    }
+    let name = manifest.file.rsplit('/').next().unwrap_or_default();
+    let problem = if manifest.is_placeholder {
+        find_unprotected_value(document)?
+    } else if [".sops.", ".enc."].iter().any(|marker| name.contains(marker)) {
+        let message = "is not encrypted, although its name says so; run `sops --encrypt --in-place` on it, and replace any \
+                       value that was already pushed";
+        Problem::new("", message)
+    } else {
+        return None;
+    };
+    Some(Problem { file: Some(manifest.file.clone()), ..problem })
+}
+
+fn find_unprotected_value(document: &Value) -> Option<Problem> {
+    let mut values = Vec::new();
+    for (field, _) in PLACEHOLDERS {
+        let entries = document[field].as_object().into_iter().flatten();
+        // SOPS leaves empty values as they are.
+        let entries = entries.filter(|(_, value)| !value.is_null() && **value != "");
+        values.extend(entries.map(|(key, value)| (field, key, value.as_str().unwrap_or_default())));
+    }
+    let has_ciphertext = values.iter().any(|(_, _, value)| is_ciphertext(value));
+    let encrypted_fields = read_field(document, "sops.encrypted_regex").as_str().unwrap_or_default();
+    values.into_iter().find_map(|(field, key, value)| {
+        let message = if is_ciphertext(value) {
+            let is_complete = [",iv:", ",tag:", ",type:"].iter().all(|part| value.contains(part)) && value.ends_with(']');
+            (!is_complete).then_some("is damaged ciphertext; restore the file, and change it with `sops edit`")
+        } else if encrypted_fields.contains(field) {
+            Some("is not encrypted, so the file cannot be decrypted; restore the file, and change it with `sops edit`")
+        } else {
+            let message = "is not encrypted; encrypt it with `encrypted_regex: ^(data|stringData)$` in .sops.yaml";
+            (!has_ciphertext).then_some(message)
+        };
+        Some(Problem::new(format!("{field}.{key}"), message?))
+    })
 }
 
 /// Checks an object that has no SOPS metadata, either because it was decrypted or because it never had any.
