@@ -48,6 +48,8 @@ pub(crate) struct SharedFolders {
     pub(crate) mounts: BTreeMap<String, String>,
     /// The packages for pictures that are not installed.
     pub(crate) missing_programs: Vec<String>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    has_every_subfolder: bool,
 }
 
 impl SharedFolders {
@@ -98,7 +100,8 @@ impl SharedFolders {
 
     fn directory_id(&self, folder: &FolderRef, subfolder: &str) -> Option<String> {
         let path = self.path_of(folder, subfolder);
-        (self.directories.contains(&path) && self.is_reachable(&path))
+        let required = if self.has_every_subfolder { &self.path_of(folder, "") } else { &path };
+        (self.directories.contains(required) && self.is_reachable(&path))
             .then(|| format!("{path} on {}", self.disk(&path)))
     }
 
@@ -147,6 +150,11 @@ pub(crate) fn own_path(folder: &FolderRef, place: &Place) -> String {
 }
 
 impl Machine {
+    /// From now on, an existing folder has every subfolder that an object names.
+    pub fn assume_subfolders(&self) {
+        self.update(|state| state.disk.shared.has_every_subfolder = true);
+    }
+
     /// Mounts a disk that a Folder can name as its path.
     pub fn mount_disk(&self, mount_point: &str) {
         self.update(|state| {

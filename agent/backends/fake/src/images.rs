@@ -202,6 +202,13 @@ impl Machine {
         });
         Ok(())
     }
+
+    /// Gives the image a `HEALTHCHECK` that passes, once it is pulled. An invalid reference cannot be pulled, and is ignored.
+    pub fn publish_with_health_check(&self, reference: &str) {
+        self.update(|state| {
+            state.registry.health_checks.extend(Reference::parse(reference).map(|it| it.tagged()))
+        });
+    }
 }
 
 #[async_trait]
@@ -400,6 +407,8 @@ fn store_image(
             image.tags.remove(&reference.tagged());
         }
     }
+    let health_check = serde_json::from_value(serde_json::json!({ "test": ["CMD", "true"] })).ok();
+    let health_check = health_check.filter(|_| state.registry.health_checks.contains(&reference.tagged()));
     let image = state.images.entry(id.clone()).or_insert_with(|| Image {
         id: id.clone(),
         tags: BTreeSet::new(),
@@ -407,7 +416,7 @@ fn store_image(
         size_bytes: size_of(digest),
         origin: reference.tagged(),
         is_built: false,
-        defaults: Defaults::of_registry(reference),
+        defaults: Defaults { health_check, ..Defaults::of_registry(reference) },
         labels: BTreeMap::new(),
     });
     image.digests.insert(reference.repository.clone(), digest.to_owned());

@@ -24,6 +24,9 @@ pub(crate) struct Registry {
     /// The `/etc/os-release` of images that are not based on the default system, by digest.
     #[serde(default)]
     pub(crate) systems: BTreeMap<String, String>,
+    /// The tags whose images have a health check of their own.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) health_checks: BTreeSet<String>,
     /// No registry can be reached.
     pub(crate) is_down: bool,
 }
