@@ -5,9 +5,9 @@
 //! - [`mod@run`] runs one case in an `environment`: `breakage`, `faults` and `foreign` change it;
 //!   `comparison`, `machine`, `why` and [`matching`] compare it with what the case expects; `checks` run
 //!   after the steps.
-//! - `installed` and `placeholders` prepare the server for a folder without cases, and [`change`] previews the change
-//!   between two such folders.
-//! - `timeline` and `record` say what happened.
+//! - `installed`, `placeholders` and `health_checks` prepare the server for a folder without cases, and [`change`]
+//!   previews the change between two such folders.
+//! - `timeline` and `record` say what happened, with the help of `tracker`. [`warnings`] collects the server's warnings.
 //!
 //! A case that checks nothing fails: an empty assertion is rejected, and so is a fault that never occurred.
 
@@ -17,6 +17,7 @@ pub mod matching;
 pub mod run;
 pub mod schema;
 pub mod suite;
+pub mod warnings;
 mod applied;
 mod breakage;
 mod checks;
@@ -24,6 +25,7 @@ mod comparison;
 mod environment;
 mod faults;
 mod foreign;
+mod health_checks;
 mod installed;
 mod machine;
 mod objects;
@@ -32,6 +34,7 @@ mod placeholders;
 mod record;
 mod shorthand;
 mod timeline;
+mod tracker;
 mod why;
 
 pub use case::{Case, CaseFile};

@@ -35,7 +35,8 @@ pub(super) struct Test {
     /// Also simulate the change from this earlier checkout, and report its effects.
     #[arg(long, value_name = "DIR")]
     base: Option<PathBuf>,
-    /// Treat warnings about unknown users, undefined variables and a wrong mainPort as errors.
+    /// Treat likely mistakes as errors. With --base, also fail on risks to data, wider access and new warnings, unless
+    /// the change accepts them in the file .hearth-accept.
     #[arg(long)]
     strict: bool,
     /// Run this extra check on every case; can be repeated.
@@ -84,7 +85,7 @@ enum Format {
 pub(super) fn run(args: &Test, out: &Output) -> CommandOutcome {
     let base = args.base.as_deref().map(|base| change::Base::read(base, &args.dir)).transpose()?;
     let declaring_files = base.as_ref().map(|base| base.declaring_files(&args.dir)).unwrap_or_default();
-    let (mut suite, warnings) = match read_suite(args, declaring_files) {
+    let (mut suite, mut warnings) = match read_suite(args, declaring_files) {
         Ok(read) => read,
         Err(error) => {
             if let Some(path) = &args.junit {
@@ -108,13 +109,15 @@ pub(super) fn run(args: &Test, out: &Output) -> CommandOutcome {
         }
     }
     let mut outcomes = run_cases(args, &suite, out)?;
+    add_warnings(outcomes.iter().flat_map(|it| &it.warnings).map(ToString::to_string), &mut warnings, out);
     let mut findings = None;
     if let Some(base) = &base {
-        let (outcome, found) = base.preview(&args.dir, &suite.objects, args.seed.unwrap_or(1));
+        let (outcome, found) = base.preview(args, &suite.objects);
         print(args, &outcome, out);
         if args.output != Format::Json {
             found.iter().flat_map(|found| change::lines(found)).for_each(|line| out.line(&line));
         }
+        add_warnings(found.iter().flat_map(|found| base.describe_unused(found)), &mut warnings, out);
         if suite.files.iter().all(|file| file.path != outcome.file) {
             suite.files.push(CaseFile { path: outcome.file.clone(), cases: Vec::new() });
         }
@@ -144,6 +147,16 @@ pub(super) fn run(args: &Test, out: &Output) -> CommandOutcome {
     Ok(exit_of(&outcomes))
 }
 
+/// Prints and keeps the warnings that are not known yet.
+fn add_warnings(found: impl Iterator<Item = String>, warnings: &mut Vec<String>, out: &Output) {
+    for warning in found {
+        if !warnings.contains(&warning) {
+            out.message(&format!("warning: {warning}"));
+            warnings.push(warning);
+        }
+    }
+}
+
 /// Returns the suite and its warnings. With `--strict`, likely mistakes make it invalid.
 fn read_suite(args: &Test, declaring_files: BTreeSet<String>) -> Result<(Suite, Vec<String>), SuiteError> {
     let suite = Suite::read_after(&args.dir, declaring_files)?;
@@ -152,6 +165,7 @@ fn read_suite(args: &Test, declaring_files: BTreeSet<String>) -> Result<(Suite, 
         return Err(SuiteError::Invalid(mistakes, suite.texts));
     }
     let mut warnings: Vec<String> = suite.warnings.iter().chain(&mistakes).map(ToString::to_string).collect();
+    warnings.extend(cases::warnings::on_acceptance(&suite.objects).iter().map(ToString::to_string));
     // Cases create the Secrets that they need.
     if suite.is_without_cases || args.base.is_some() {
         warnings.extend(cases::missing_secrets(&suite.objects).keys().map(|key| {
@@ -293,6 +307,7 @@ fn repeat_command(args: &Test, outcome: &Outcome) -> String {
     words.push(quoted(&args.dir.display().to_string()));
     if let Some(base) = args.base.as_ref().filter(|_| outcome.case == change::CASE) {
         words.push(format!("--base {} --seed {}", quoted(&base.display().to_string()), outcome.seed));
+        words.extend(args.strict.then(|| "--strict".to_owned()));
         return words.join(" ");
     }
     let (name, check) = match outcome.check {

@@ -1,6 +1,7 @@
 //! `hearth test`: output and exit codes.
 #![allow(clippy::unwrap_used, clippy::panic, reason = "everything here is a test")]
 
+mod automatic_merge;
 mod checks;
 mod faults;
 mod files;

@@ -4,22 +4,36 @@
 //! differences between its states before and after, so they come from the real controllers.
 //!
 //! - `history` gives the server a past in which a reverted image has run before.
-//! - `effects` compares the two states, and `risks` finds what endangers data.
+//! - `effects` compares the two states.
+//! - `risks` and `settings` find what endangers data, and `access` finds what widens access.
+//! - `mistakes` and `hostnames` find new warnings, and `secrets` compares the encrypted files.
+//! - [`acceptance`] reads which of those findings the change accepts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use hearth_engine::controller::spec_hash;
 use hearth_engine::{Key, Object};
+use hearth_kinds::Container;
+use hearth_meta::labels::SERVICE;
 use hearth_server::loader::Manifest;
 use hearth_server::manifests::{Source, Verdict};
+use serde_json::Value;
 
 use super::objects::Objects;
+use super::warnings::{self, Warning};
 use super::{HOUSEHOLD, installed, machine};
 use crate::{ErrorKind, Simulation, SimulationError};
 
+pub mod acceptance;
+mod access;
 mod effects;
 mod history;
+mod hostnames;
+mod mistakes;
 mod risks;
+mod secrets;
+mod settings;
 
 /// What the change does to an object. The most serious effects come first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,7 +47,10 @@ pub enum Effect {
     DataAtRisk,
     /// The server waits for an admin.
     NeedsConfirmation,
+    /// A user, an app or the internet gets more access.
     Granted,
+    /// The server has a new warning, or the change is likely a mistake.
+    Warning,
     Deleted,
     Updated,
     Recreated,
@@ -48,6 +65,14 @@ impl Effect {
     /// Whether the server would not end up as the files declare.
     pub fn is_failure(self) -> bool {
         matches!(self, Self::Rejected | Self::Refused | Self::NotReady)
+    }
+
+    /// Whether the change must not be merged without a review.
+    pub fn needs_acceptance(self) -> bool {
+        matches!(
+            self,
+            Self::DataErased | Self::DataAtRisk | Self::NeedsConfirmation | Self::Granted | Self::Warning
+        )
     }
 }
 
@@ -64,6 +89,23 @@ impl Finding {
     fn new(effect: Effect, key: &Key, message: impl Into<String>) -> Self {
         Self { effect, object: display_name(key), message: message.into() }
     }
+
+    /// The finding for a change that cannot be simulated. Its checksum limits an acceptance to these files.
+    pub fn of_invalid_base(head: &Objects) -> Self {
+        let files = Value::from_iter(head.items().map(|item| item.manifest.value.clone()));
+        let message = format!("({}) may have any effect, because the base is invalid", checksum(&files));
+        Self { effect: Effect::Warning, object: "the change".to_owned(), message }
+    }
+}
+
+/// Identifies a value that is too long for a finding, or may contain a credential.
+fn checksum(value: &Value) -> String {
+    format!("checksum {:.8}", spec_hash(value))
+}
+
+fn service_of(container: &Object) -> &str {
+    let service = container.metadata.labels.as_ref().and_then(|labels| labels.get(SERVICE));
+    service.map_or(container.name(), String::as_str)
 }
 
 /// An object's name as case files and findings write it.
@@ -82,6 +124,9 @@ struct State {
     data: BTreeSet<(String, String)>,
     /// Why each declared object is not ready.
     unready: BTreeMap<Key, String>,
+    warnings: BTreeSet<Warning>,
+    /// The Containers by the UID of their owner.
+    containers: BTreeMap<String, Vec<Arc<Object>>>,
 }
 
 impl State {
@@ -91,7 +136,16 @@ impl State {
         let why = |item: &super::objects::Item| {
             Some((item.object.key.clone(), installed::why_unready(&store, &item.object)?))
         };
+        let warnings =
+            warnings::on_acceptance(declared).into_iter().chain(warnings::in_statuses(&store, declared));
+        let mut containers = BTreeMap::<String, Vec<Arc<Object>>>::new();
+        for container in store.all().into_iter().filter(|object| object.is::<Container>()) {
+            let owner = container.owners().next().unwrap_or_default().to_owned();
+            containers.entry(owner).or_default().push(container);
+        }
         Self {
+            warnings: warnings.map(Warning::without_position).collect(),
+            containers,
             objects: store.all().into_iter().map(|object| (object.key(), object)).collect(),
             data: machines
                 .flat_map(|it| machine::all_data_dirs(&it))
@@ -99,6 +153,10 @@ impl State {
                 .collect(),
             unready: declared.items().filter_map(why).collect(),
         }
+    }
+
+    fn containers_of(&self, app: &Object) -> impl Iterator<Item = &Object> + use<'_> {
+        self.containers.get(app.uid()).into_iter().flatten().map(Arc::as_ref)
     }
 }
 
@@ -119,6 +177,10 @@ struct Transition<'a> {
 /// # Errors
 /// With [`ErrorKind::Rejected`] if the server rejects the base, so that the state before the change is unknown.
 pub fn preview(base: &Objects, head: &Objects, seed: u64) -> Result<Vec<Finding>, SimulationError> {
+    let unreadable = [secrets::find_edited_files(base, head), find_unsuitable_packages(head)].concat();
+    if !unreadable.is_empty() {
+        return Ok(unreadable);
+    }
     let mut simulation = Simulation::new(seed)?;
     simulation.start()?;
     installed::prepare(&mut simulation, base, &source())?;
@@ -158,8 +220,23 @@ pub fn preview(base: &Objects, head: &Objects, seed: u64) -> Result<Vec<Finding>
     let transition = Transition { base, head, before, after, held: verdict.held, reverted: past.apps };
     findings.extend(effects::find(&transition));
     findings.extend(risks::find(&transition));
+    findings.extend(access::find(&transition));
+    findings.extend(mistakes::find(&transition));
+    findings.extend(secrets::find_new_readers(base, head));
     findings.sort();
+    findings.dedup();
     Ok(findings)
+}
+
+/// The loader leaves an app's binary or large files on the local disk, which a Git source cannot do.
+fn find_unsuitable_packages(head: &Objects) -> Vec<Finding> {
+    let is_absolute = |app: &Value| app["spec"]["package"]["path"].as_str().map(|path| path.starts_with('/'));
+    let is_unsuitable = |manifest: &Manifest| {
+        (is_absolute(manifest.as_written()), is_absolute(&manifest.value)) == (Some(false), Some(true))
+    };
+    let message = "is rejected: its files are binary or too large for a Git source; put them into the image or a shared folder";
+    let items = head.items().filter(|item| is_unsuitable(&item.manifest));
+    items.map(|item| Finding::new(Effect::Rejected, &item.object.key, message)).collect()
 }
 
 fn source() -> Source {

@@ -1,7 +1,7 @@
 //! Prepares the simulated server for a whole repository, and applies it with the server's own reconciler.
 //!
-//! A repository describes a server that is already installed: it has the standard folders, the disks and machines that
-//! the files name, and the Secrets that they leave out. Case files start from a bare server instead.
+//! A repository describes a server that is already installed: it has the standard folders, the disks, machines and
+//! subfolders that the files name, and the Secrets that they leave out. Case files start from a bare server instead.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -9,6 +9,7 @@ use std::time::Duration;
 use hearth_engine::{Key, Store, WriteError, WriteOptions};
 use hearth_fake::Machine;
 use hearth_meta::Reason;
+use hearth_meta::labels::PAUSED_UNTIL;
 use hearth_meta::node::MAIN;
 use hearth_server::loader::{Loaded, Manifest};
 use hearth_server::manifests::{self, Declarations, Source, SyncOptions, Verdict};
@@ -17,7 +18,7 @@ use serde_json::Value;
 use super::case::{Edit, ObjectRef};
 use super::environment::connect_devices;
 use super::objects::Objects;
-use super::placeholders;
+use super::{health_checks, placeholders};
 use crate::settle::SHORT_QUIET_PERIOD;
 use crate::{ErrorKind, Simulation, SimulationError};
 
@@ -83,6 +84,8 @@ pub(super) fn connect_hardware(
             simulation.connect_machine(&item.object.key.name)?;
         }
     }
+    let machines = Vec::from_iter(simulation.machine_names().iter().map(|name| simulation.machine_of(name)));
+    machines.iter().for_each(Machine::assume_subfolders);
     for item in objects.items().filter(|item| known.find(&item.object.key) != Some(&item.manifest.value)) {
         let value = &item.manifest.value;
         let node = value["spec"]["node"]
@@ -91,6 +94,9 @@ pub(super) fn connect_hardware(
         let machine = simulation.machine_of(node.unwrap_or(MAIN));
         connect_devices(&machine, value);
         provide(&machine, &item.object.key, &value["spec"]);
+        for (_, image) in health_checks::find_assumed(value) {
+            machines.iter().for_each(|machine| machine.publish_with_health_check(&image));
+        }
     }
     for edit in objects.packages() {
         if let Edit::Package(path, files) = edit {
@@ -121,6 +127,12 @@ fn declarations(store: &Store, mut manifests: Vec<Manifest>) -> Declarations {
         // A scheduled backup would stop apps in the middle of the test, and a simulated target has no earlier backups.
         manifest.value["spec"]["suspend"] = true.into();
         manifest.value["spec"]["existing"] = false.into();
+    }
+    for annotations in
+        manifests.iter_mut().filter_map(|it| it.value.pointer_mut("/metadata/annotations")?.as_object_mut())
+    {
+        // The test is about the time after a pause.
+        annotations.remove(PAUSED_UNTIL);
     }
     Declarations::new(Loaded { manifests, ..Loaded::default() }, store)
 }

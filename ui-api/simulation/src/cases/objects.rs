@@ -9,7 +9,7 @@ use hearth_api::validation;
 use hearth_engine::Key;
 use hearth_kinds::Settings;
 use hearth_meta::{KindInfo, Problem};
-use hearth_server::loader::Manifest;
+use hearth_server::loader::{Manifest, check_encryption};
 use hearth_server::{admission, lint};
 use serde_json::Value;
 
@@ -56,6 +56,7 @@ impl Objects {
         for Item { manifest, .. } in &self.items {
             let found = lint::check(&manifest.value, Some(&users));
             problems.extend(found.into_iter().map(|problem| manifest.locate(problem)));
+            problems.extend(check_encryption(manifest));
         }
         problems
     }

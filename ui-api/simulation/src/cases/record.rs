@@ -12,6 +12,7 @@ use hearth_fake::Op;
 
 use super::machine::short_name;
 use super::timeline::{object_name, readable_target};
+use super::tracker::ChangeTracker;
 use crate::crash::is_repeatable;
 use crate::scheduler::{Fault, Operation};
 use crate::{Observation, Simulation};
@@ -23,6 +24,7 @@ pub(super) struct Record(Rc<RefCell<State>>);
 struct State {
     /// Label and last summary of each existing object.
     objects: BTreeMap<Key, (String, String)>,
+    tracker: ChangeTracker,
     names: BTreeMap<String, String>,
     /// By label.
     entries: BTreeMap<String, Entry>,
@@ -38,7 +40,7 @@ impl Record {
     /// Objects that exist already are recorded only if they change.
     pub(super) fn begin(&self, simulation: &Simulation) {
         let state = &mut *self.0.borrow_mut();
-        for object in simulation.store().all() {
+        for object in state.tracker.advance(&simulation.store()).0 {
             state.names.insert(object.uid().to_owned(), object.name().to_owned());
             state.objects.insert(object.key(), (label(&object), summary(&object)));
         }
@@ -87,7 +89,7 @@ pub(super) fn recorded_write(op: Op) -> Option<&'static str> {
 
 impl State {
     fn record_summaries(&mut self, store: &Store) {
-        let objects = store.all();
+        let (objects, deleted) = self.tracker.advance(store);
         for object in &objects {
             let (key, summary) = (object.key(), summary(object));
             let last = self.objects.get(&key).map(|(_, last)| last.as_str()).unwrap_or_default();
@@ -97,8 +99,6 @@ impl State {
             self.names.entry(object.uid().to_owned()).or_insert_with(|| object.name().to_owned());
             self.objects.insert(key, (label(object), summary));
         }
-        let exists = |key: &Key| objects.iter().any(|object| object.key() == *key);
-        let deleted: Vec<Key> = self.objects.keys().filter(|key| !exists(key)).cloned().collect();
         for key in deleted {
             // Objects without a summary, such as Revisions, are not recorded at all.
             if let Some((label, summary)) = self.objects.remove(&key)

@@ -1,5 +1,6 @@
 //! Runs one case with its checks.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -14,6 +15,7 @@ use super::checks::{self, CheckResult};
 use super::comparison::{compare_events, compare_machine, compare_objects};
 use super::environment::Environment;
 use super::matching::{Mismatch, mismatches};
+use super::warnings::{self, Warning};
 use super::why::{Why, compare_why};
 use super::{foreign, installed};
 use crate::crash::Change;
@@ -66,6 +68,8 @@ pub struct Outcome {
     pub timeline: Vec<String>,
     /// Summaries and machine writes by object, to be compared with the record.
     pub record: Vec<String>,
+    /// The warnings in the statuses of a folder's objects. A case file asserts what it expects instead.
+    pub warnings: BTreeSet<Warning>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -103,7 +107,8 @@ pub fn run(file: &Path, case: &Case, seed: Option<u64>, checks: &[Check], why: W
         ..Outcome::new(file, &case.name)
     };
     let has_passed = failure.is_none();
-    let mut outcomes = vec![Outcome { record: run.record.clone(), ..outcome(started.elapsed(), failure) }];
+    let (record, warnings) = (run.record.clone(), run.find_warnings(case));
+    let mut outcomes = vec![Outcome { record, warnings, ..outcome(started.elapsed(), failure) }];
     for check in checks.iter().filter(|_| has_passed) {
         let started = Instant::now();
         let result = run.check(*check, case, seed);
@@ -142,6 +147,7 @@ impl Outcome {
             failure: None,
             timeline: Vec::new(),
             record: Vec::new(),
+            warnings: BTreeSet::new(),
         }
     }
 
@@ -209,6 +215,16 @@ impl Run {
         self.end =
             self.checks.contains(&Check::Restart).then(|| (environment.simulation.snapshot(), changes));
         Ok(())
+    }
+
+    fn find_warnings(&self, case: &Case) -> BTreeSet<Warning> {
+        let simulation = self.environment.as_ref().map(|environment| &environment.simulation);
+        match (simulation.filter(|it| it.is_running()), case.steps.first().map(|step| &step.action)) {
+            (Some(simulation), Some(Action::Prepare(objects))) => {
+                warnings::in_statuses(&simulation.store(), objects)
+            }
+            _ => BTreeSet::new(),
+        }
     }
 
     fn check(&mut self, check: Check, case: &Case, seed: u64) -> Result<CheckResult, Failure> {

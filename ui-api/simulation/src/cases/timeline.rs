@@ -10,6 +10,7 @@ use hearth_engine::store::EventQuery;
 use hearth_engine::{Clock, Key, Object};
 
 use super::machine::short_name;
+use super::tracker::ChangeTracker;
 use crate::scheduler::{Fault, Operation};
 use crate::{Observation, Simulation};
 
@@ -25,6 +26,7 @@ struct State {
     /// Names of objects by UID, also of deleted ones.
     names: BTreeMap<String, String>,
     statuses: BTreeMap<Key, String>,
+    tracker: ChangeTracker,
     /// Counts by event id.
     events: BTreeMap<i64, i64>,
 }
@@ -39,7 +41,7 @@ impl Timeline {
         let state = &mut *self.0.borrow_mut();
         state.started = simulation.clock.elapsed();
         state.data_dir = simulation.config.data_dir.display().to_string();
-        for object in simulation.store().all() {
+        for object in state.tracker.advance(&simulation.store()).0 {
             state.statuses.insert(object.key(), status_line(&object));
             state.names.insert(object.uid().to_owned(), object.name().to_owned());
         }
@@ -90,7 +92,7 @@ impl State {
     }
 
     fn add_statuses(&mut self, observation: &Observation<'_>) {
-        let objects = observation.store.all();
+        let (objects, deleted) = self.tracker.advance(observation.store);
         let mut lines = Vec::new();
         for object in &objects {
             self.names.entry(object.uid().to_owned()).or_insert_with(|| object.name().to_owned());
@@ -101,11 +103,8 @@ impl State {
             lines.push(format!("{} {status}", object_name(&object.key())));
             self.statuses.insert(object.key(), status);
         }
-        let exists = |key: &Key| objects.iter().any(|object| object.key() == *key);
-        let deleted: Vec<Key> = self.statuses.keys().filter(|key| !exists(key)).cloned().collect();
-        for key in deleted {
-            lines.push(format!("{} is deleted", object_name(&key)));
-            self.statuses.remove(&key);
+        for key in deleted.iter().filter(|key| self.statuses.remove(*key).is_some()) {
+            lines.push(format!("{} is deleted", object_name(key)));
         }
         lines.iter().for_each(|line| self.add(observation.now, line));
     }

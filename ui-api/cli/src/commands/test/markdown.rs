@@ -3,16 +3,20 @@
 //! Names and messages contain text from the files under review. Everything but plain words goes into code spans, because
 //! GitHub and Gitea turn even escaped text into mentions, issue references and links.
 
-use hearth_simulation::cases::change::Finding;
 use hearth_simulation::cases::{Outcome, SuiteError};
 
-use super::{change, report};
+use super::change::{self, ReviewedFinding};
+use super::report;
 
 /// GitHub rejects a comment of more than 65,536 characters.
 const MAX_BYTES: usize = 60_000;
 const MAX_ITEM_CHARS: usize = 1000;
 
-pub(super) fn report(outcomes: &[Outcome], findings: Option<&[Finding]>, warnings: &[String]) -> String {
+pub(super) fn report(
+    outcomes: &[Outcome],
+    findings: Option<&[ReviewedFinding]>,
+    warnings: &[String],
+) -> String {
     let mut lines = vec![format!("## Hearth: {}", report::totals(outcomes))];
     for outcome in outcomes {
         if let Some(failure) = &outcome.failure {
@@ -25,7 +29,7 @@ pub(super) fn report(outcomes: &[Outcome], findings: Option<&[Finding]>, warning
             lines.extend(section(&format!("Skipped: {}", outcome.name), [reason.clone()]));
         }
     }
-    if findings.is_some_and(<[Finding]>::is_empty) {
+    if findings.is_some_and(<[ReviewedFinding]>::is_empty) {
         lines.push("\nThe change has no effect on the server.".to_owned());
     }
     for (heading, group) in change::sections(findings.unwrap_or_default()) {

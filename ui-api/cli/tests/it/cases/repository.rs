@@ -8,21 +8,23 @@ use hearth_cli::output::Output;
 use serde_json::Value;
 use tempfile::TempDir;
 
+use super::automatic_merge::NEW_CHECKSUM;
 use super::{CommandOutput, PAGE, folder, hearth_test};
 
-const NEWS: &str = "apps/news/app.yaml";
-const COMPOSE: &str = "apps/news/compose.yaml";
-const SITE: &str = "apps/site/app.yaml";
+pub(super) const NEWS: &str = "apps/news/app.yaml";
+pub(super) const COMPOSE: &str = "apps/news/compose.yaml";
+pub(super) const SITE: &str = "apps/site/app.yaml";
 
-/// A file, a text in it, and its replacement.
-type Replacement<'a> = (&'a str, &'a str, &'a str);
+/// A file, a text in it, and its replacement. An empty text stands for the whole file, which is deleted if the replacement
+/// is empty too.
+pub(super) type Replacement<'a> = (&'a str, &'a str, &'a str);
 
 fn example() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../schemas/examples/homelab")
 }
 
 /// The example as `base`, and an edited copy as `change`.
-fn pull_request(edits: &[Replacement<'_>]) -> TempDir {
+pub(super) fn pull_request(edits: &[Replacement<'_>]) -> TempDir {
     let parent = tempfile::tempdir().unwrap();
     for name in ["base", "change"] {
         let copied =
@@ -31,15 +33,21 @@ fn pull_request(edits: &[Replacement<'_>]) -> TempDir {
     }
     for (file, from, to) in edits {
         let path = parent.path().join("change").join(file);
-        let text = std::fs::read_to_string(&path).unwrap();
-        assert!(text.contains(from), "{from} is not in {file}");
-        std::fs::write(path, text.replace(from, to)).unwrap();
+        match (*from, *to) {
+            ("", "") => std::fs::remove_file(path).unwrap(),
+            ("", text) => std::fs::write(path, text).unwrap(),
+            _ => {
+                let text = std::fs::read_to_string(&path).unwrap();
+                assert!(text.contains(from), "{from} is not in {file}");
+                std::fs::write(path, text.replace(from, to)).unwrap();
+            }
+        }
     }
     parent
 }
 
 /// Runs a command line whose checkouts and report are in `parent`.
-async fn run_in(parent: &TempDir, command: &str) -> CommandOutput {
+pub(super) async fn run_in(parent: &TempDir, command: &str) -> CommandOutput {
     let word = |word: &str| match word {
         "base" | "change" | "report.md" => parent.path().join(word).into_os_string(),
         _ => word.into(),
@@ -50,7 +58,7 @@ async fn run_in(parent: &TempDir, command: &str) -> CommandOutput {
 }
 
 /// Runs the test step of the example's workflow, and returns its Markdown too.
-async fn run_workflow(parent: &TempDir) -> (CommandOutput, String) {
+pub(super) async fn run_workflow(parent: &TempDir) -> (CommandOutput, String) {
     let workflow = std::fs::read_to_string(example().join(".github/workflows/hearth.yml")).unwrap();
     let command = workflow.lines().find_map(|line| line.trim().strip_prefix("run: hearth ")).unwrap();
     let output = run_in(parent, &format!("hearth {command}")).await;
@@ -62,13 +70,14 @@ async fn workflow_of_example_reports_effects() {
     let parent = pull_request(&[
         (COMPOSE, "miniflux:2.3.3", "miniflux:2.4.0"),
         ("backups.yaml", "  schedule:", "  exclude: [app/news]\n  schedule:"),
+        (".hearth-accept", "", "ff91b8325896 backuptarget/usb no longer backs up app/news\n"),
     ]);
     std::fs::remove_dir_all(parent.path().join("change/apps/site")).unwrap();
     let (output, report) = run_workflow(&parent).await;
     assert_eq!((output.exit, output.stderr.as_str()), (Exit::Done, ""), "{}", output.stdout);
     for part in [
         "## Hearth: 3 passed, 0 failed\n",
-        "### Risks to data\n\n- `backuptarget/usb` no longer backs up `app/news`\n",
+        "### Risks to data\n\n- `backuptarget/usb` no longer backs up `app/news` (accepted)\n",
         "### Deletions\n\n- `app/site` is deleted\n",
         "- `app/news` is updated from `2.3.3` to `2.4.0`, after a snapshot of its data\n",
         "- `container/news-web` is recreated\n",
@@ -86,7 +95,8 @@ async fn long_changed_ciphertext_recreates_its_containers() {
         "admin-password: ENC[AES256_GCM,data:",
         "admin-password: ENC[AES256_GCM,data:AAAA",
     );
-    let output = run_in(&pull_request(&[changed]), "hearth test change --base base -o json").await;
+    let output =
+        run_in(&pull_request(&[changed, NEW_CHECKSUM]), "hearth test change --base base -o json").await;
     let document: Value = serde_json::from_str(&output.stdout).unwrap();
     let effects = document["effects"].as_array().unwrap().iter();
     let effects =
@@ -167,7 +177,7 @@ async fn long_workflow_fails_on_mount_path_until_accepted() {
 async fn long_workflow_fails_on_changed_database_password() {
     let value = "db-password: ENC[AES256_GCM,data:";
     let edit = ("apps/news/secret.sops.yaml", value, &*format!("{value}AAAA"));
-    let (output, report) = run_workflow(&pull_request(&[edit])).await;
+    let (output, report) = run_workflow(&pull_request(&[edit, NEW_CHECKSUM])).await;
     assert!(output.exit == Exit::Differs && report.contains("would lock the app out"), "{report}");
 }
 
@@ -234,6 +244,32 @@ async fn long_examples_of_all_kinds_pass_without_secrets() {
     let output = hearth_test(parent.path(), &[]).await;
     assert_eq!(output.exit, Exit::Done, "{}{}", output.stdout, output.stderr);
     assert!(output.stderr.contains("warning: secret/photos is not in these files"), "{}", output.stderr);
+}
+
+#[tokio::test]
+#[ignore = "long"]
+async fn long_passes_what_depends_on_images_and_folders() {
+    let app = "apiVersion: hearth.dev/v1\nkind: App\n\
+               metadata: { name: a, annotations: { hearth.dev/paused-until: '2099-01-01T00:00:00Z' } }\n\
+               spec: { mainService: web, permissions: { folders: [{ folder: media/anime, path: /m }] }, compose: \
+               'services: { web: { image: a, depends_on: { db: { condition: service_healthy } } }, db: { image: IMAGE } }' }";
+    for (image, exit) in [("example/db", Exit::Done), ("redis", Exit::Differs)] {
+        let output =
+            hearth_test(folder(&[("app.yaml", &*app.replace("IMAGE", image))]).path(), &["--strict"]).await;
+        assert_eq!(output.exit, exit, "{}{}", output.stdout, output.stderr);
+        assert_eq!(
+            output.stderr.contains("assumes that its image has one"),
+            exit == Exit::Done,
+            "{}",
+            output.stderr
+        );
+        // Only the status of the running app has this warning.
+        assert!(
+            exit != Exit::Done || output.stderr.contains("app/a: The app has no URL"),
+            "{}",
+            output.stderr
+        );
+    }
 }
 
 #[tokio::test]

@@ -26,9 +26,8 @@ pub(super) fn find(transition: &Transition<'_>) -> Vec<Finding> {
             }
             _ => {}
         }
-        findings.extend(app_effects(transition, key));
+        findings.extend(app_update(transition, key));
         findings.extend(data_move(transition, key));
-        findings.extend(opening(transition, key));
         // A problem of the base is not the fault of this change.
         let is_new_problem = old != Some(new) || !before.unready.contains_key(key);
         if let Some(why) = after.unready.get(key).filter(|_| is_new_problem) {
@@ -81,29 +80,16 @@ fn data_move(transition: &Transition<'_>, key: &Key) -> Option<Finding> {
     Some(Finding::new(Effect::Changed, key, format!("is relocated: {description}")))
 }
 
-fn opening(transition: &Transition<'_>, key: &Key) -> Option<Finding> {
-    let [old, new] = [&transition.before, &transition.after]
-        .map(|state| state.objects.get(key).map_or(Value::Null, |object| object.to_value()));
-    let description = hearth_kinds::home_network::describe_opening(&old, &new)?;
-    Some(Finding::new(Effect::Granted, key, format!("allows everybody: {description}")))
-}
-
-/// The new permissions of an app, and the result of its update.
-fn app_effects(transition: &Transition<'_>, key: &Key) -> Vec<Finding> {
+/// The result of an app's update.
+fn app_update(transition: &Transition<'_>, key: &Key) -> Option<Finding> {
     let [old, new] = [&transition.before, &transition.after].map(|state| {
         let app = state.objects.get(key).filter(|object| object.is::<App>());
         app.and_then(|app| app.status_of::<App>().cloned()).unwrap_or_default()
     });
-    let granted = new.granted.iter().filter(|sentence| !old.granted.contains(sentence));
-    let mut findings: Vec<Finding> = granted
-        .map(|sentence| Finding::new(Effect::Granted, key, format!("gets a permission: {sentence}")))
-        .collect();
     let is_new =
         |update: &&UpdateStatus| old.update.as_ref().is_none_or(|old| old.started_at != update.started_at);
-    if let Some(update) = new.update.as_ref().filter(is_new) {
-        findings.push(update_result(key, update, transition.reverted.contains(key)));
-    }
-    findings
+    let update = new.update.as_ref().filter(is_new)?;
+    Some(update_result(key, update, transition.reverted.contains(key)))
 }
 
 fn update_result(key: &Key, update: &UpdateStatus, is_reverted: bool) -> Finding {

@@ -2,11 +2,10 @@
 
 use hearth_engine::{Key, Object};
 use hearth_kinds::app::{AppData, DataClass};
-use hearth_kinds::{App, BackupTargetSpec, DataPolicy, Folder, Volume};
+use hearth_kinds::{App, Container, Folder, Volume};
 use hearth_meta::Reason;
-use serde_json::Value;
 
-use super::{Effect, Finding, Transition};
+use super::{Effect, Finding, State, Transition, settings};
 
 pub(super) fn find(transition: &Transition<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
@@ -29,15 +28,41 @@ pub(super) fn find(transition: &Transition<'_>) -> Vec<Finding> {
         let messages = match (key.kind.as_str(), transition.after.objects.get(key)) {
             // A refused spec changes nothing.
             (_, Some(new)) if new.status()["reason"] == Reason::InvalidSpec.as_str() => Vec::new(),
-            ("App", Some(new)) => app_risks(old, new),
-            ("Folder", Some(new)) => Vec::from_iter(abandoned_path(old, new)),
             // The simulation suspends every target, so only the files show the difference.
-            ("BackupTarget", _) => backup_risks(&old_file["spec"], &new_file["spec"]),
-            _ => Vec::new(),
+            ("BackupTarget", _) => settings::backup_risks(&old_file["spec"], &new_file["spec"]),
+            (_, Some(new)) => [
+                settings::find_risks(old, new),
+                app_risks(old, new),
+                Vec::from_iter(abandoned_path(old, new)),
+            ]
+            .concat(),
+            (_, None) => Vec::new(),
         };
         findings.extend(messages.into_iter().map(|message| Finding::new(Effect::DataAtRisk, key, message)));
     }
+    for key in transition.head.items().map(|item| &item.object.key) {
+        let before = transition.before.objects.get(key).and_then(|app| app.status_of::<App>());
+        let is_new =
+            |path: &String| before.is_none_or(|status| status.data.iter().all(|data| data.path != *path));
+        for path in find_cached_databases(&transition.after, key).into_iter().filter(is_new) {
+            let message = format!("treats the database in ./{path} as a cache, which is not backed up");
+            findings.push(Finding::new(Effect::DataAtRisk, key, message));
+        }
+    }
     findings
+}
+
+/// The directories of class Cache that an app's database servers mount.
+fn find_cached_databases(state: &State, key: &Key) -> Vec<String> {
+    let Some(app) = state.objects.get(key) else { return Vec::new() };
+    let Some(status) = app.status_of::<App>() else { return Vec::new() };
+    let containers = state.containers_of(app).filter_map(|object| object.as_kind::<Container>());
+    let mounts = containers.filter(|it| it.has_database_files()).flat_map(|it| &it.spec.mounts);
+    let volumes = mounts.filter_map(|it| state.objects.get(&Key::of::<Volume>(&key.namespace, &it.volume)));
+    let paths = volumes.filter_map(|volume| Some(volume.spec_of::<Volume>()?.path.clone()));
+    paths
+        .filter(|path| status.data.iter().any(|data| data.path == *path && data.class == DataClass::Cache))
+        .collect()
 }
 
 /// The data directories of an app that no machine has any more.
@@ -59,35 +84,25 @@ fn deletion_risk(key: &Key, old: &Object) -> Option<&'static str> {
         ["/status/data/0", "/spec/databases/0"].iter().any(|item| old.to_value().pointer(item).is_some());
     let message = match key.kind.as_str() {
         "App" if !has_data => return None,
-        "App" | "BackupSpace" if old.spec()["dataPolicy"] == "Delete" => {
+        "App" | "BackupSpace" | "Database" | "Volume" if old.spec()["dataPolicy"] == "Delete" => {
             "has dataPolicy: Delete; a Git source keeps its data without backups, but the watched folder erases it"
         }
-        "App" => "leaves its data on the disk, where it is no longer backed up",
+        "App" | "Database" | "Volume" => "leaves its data on the disk, where it is no longer backed up",
         "Folder" | "User" => "leaves its files on the disk, where they are no longer shared or backed up",
         "Disk" => "is unmounted, so its files are no longer available",
-        "BackupTarget" => "receives no more backups",
+        "BackupSpace" | "BackupTarget" => "receives no more backups",
         _ => return None,
     };
     Some(message)
 }
 
 fn app_risks(old: &Object, new: &Object) -> Vec<String> {
-    let (Ok(old), Ok(new)) = (old.typed::<App>(), new.typed::<App>()) else { return Vec::new() };
-    let [old_status, new_status] = [&old, &new].map(|app| app.status.clone().unwrap_or_default());
+    let (Some(old_status), Some(new_status)) = (old.status_of::<App>(), new.status_of::<App>()) else {
+        return Vec::new();
+    };
     let mut risks: Vec<String> =
         old_status.data.iter().filter_map(|data| data_risk(data, &new_status.data)).collect();
-    for database in &old.spec.databases {
-        if !new.spec.databases.iter().any(|kept| kept.name == database.name) {
-            risks.push(format!("no longer uses the database {}", database.name));
-        }
-    }
-    if old.spec.data_policy == DataPolicy::Retain && new.spec.data_policy == DataPolicy::Delete {
-        risks.push(
-            "will lose its data permanently when it is deleted outside of Git (dataPolicy: Delete)"
-                .to_owned(),
-        );
-    }
-    if new_status.update.is_some_and(|update| !update.held && !update.hazards.is_empty()) {
+    if new_status.update.as_ref().is_some_and(|update| !update.held && !update.hazards.is_empty()) {
         risks.push("has its database dumped and restored into a new major version".to_owned());
     }
     risks
@@ -110,25 +125,9 @@ fn data_risk(old: &AppData, after: &[AppData]) -> Option<String> {
 }
 
 fn abandoned_path(old: &Object, new: &Object) -> Option<String> {
-    let changed = Folder { spec: new.typed::<Folder>().ok()?.spec, ..old.typed::<Folder>().ok()? };
+    let changed = Folder { spec: new.spec_of::<Folder>()?.clone(), ..old.typed::<Folder>().ok()? };
     Some(format!(
         "leaves its files in {}, where they are no longer shared or backed up",
         changed.abandoned_path()?
     ))
-}
-
-fn backup_risks(old: &Value, new: &Value) -> Vec<String> {
-    let [Ok(old), Ok(new)] = [old, new].map(|spec| serde_json::from_value::<BackupTargetSpec>(spec.clone()))
-    else {
-        return Vec::new();
-    };
-    let excluded = new.exclude.iter().filter(|item| !old.exclude.contains(item));
-    let mut risks: Vec<String> = excluded.map(|item| format!("no longer backs up {item}")).collect();
-    if new.suspend && !old.suspend {
-        risks.push("is suspended, so scheduled backups stop".to_owned());
-    }
-    if !new.keep.covers(old.keep) {
-        risks.push("keeps fewer backups once an admin approves the shorter retention".to_owned());
-    }
-    risks
 }
