@@ -16,7 +16,7 @@ use super::exit::{Exit, Failure};
 use super::resource::Target;
 use crate::output::{Output, caret, prompt};
 
-mod sops;
+pub(crate) mod sops;
 
 /// The file name of standard input in messages.
 const STDIN: &str = "stdin";

@@ -51,3 +51,30 @@ async fn real_sops_secret_is_validated_and_applied() {
     }
     assert_eq!(stored().unwrap().body["data"]["password"], "aHVudGVyMg==");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs the real machine"]
+async fn real_sops_encrypts_secrets_of_imported_stacks() {
+    let folder = tempfile::tempdir().unwrap();
+    let directory = folder.path();
+    assert!(run(directory, &[], &["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "", "-f", "key"]).0);
+    let recipient = std::fs::read_to_string(directory.join("key.pub")).unwrap();
+    let compose = "services: { cache: { image: redis:8, command: redis-server --requirepass hunter2, \
+                   environment: { API_KEY: 'a$$b \"c\"', OTHER_TOKEN: $UNSET } } }";
+    std::fs::create_dir(directory.join("cache")).unwrap();
+    std::fs::write(directory.join("cache/compose.yaml"), compose).unwrap();
+    let hearth = env!("CARGO_BIN_EXE_hearth");
+    let words = [hearth, "import", "cache", "--to-repository", "out", "--recipient", recipient.trim()];
+    let (is_converted, output) = run(directory, &[], &words);
+    assert!(is_converted && output.contains("household/cache-values: UNSET"), "{output}");
+    assert_eq!(run(directory, &[], &["grep", "-r", "hunter2", "out"]), (false, String::new()));
+    let words = ["sops", "--decrypt", "--output-type", "json", "out/apps/cache/secret.sops.yaml"];
+    let (_, output) = run(directory, &[("SOPS_AGE_SSH_PRIVATE_KEY_FILE", "key")], &words);
+    let secret: serde_json::Value = serde_json::from_str(&output).unwrap();
+    assert_eq!(
+        secret["stringData"],
+        serde_json::json!({ "API_KEY": "a$b \"c\"", "CACHE_ARGUMENT": "hunter2" })
+    );
+    let (has_passed, output) = run(directory, &[], &[hearth, "test", "out", "--strict"]);
+    assert!(has_passed, "{output}");
+}

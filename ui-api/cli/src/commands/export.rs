@@ -28,7 +28,7 @@ use crate::output::Output;
 use crate::resource::{Selection, Target, kinds};
 
 mod credentials;
-mod layout;
+pub(super) mod layout;
 mod project;
 mod services;
 
@@ -319,7 +319,7 @@ fn to_manifest(kind: &KindInfo, object: &Value) -> Value {
 }
 
 /// Removes the fields that have their default value. A file that declared `state: Running` would undo every stop.
-fn remove_defaults(value: &mut Value, schema: &Value) {
+pub(super) fn remove_defaults(value: &mut Value, schema: &Value) {
     let Some(fields) = value.as_object_mut() else { return };
     fields.retain(|name, value| {
         let schema = &schema["properties"][name];

@@ -13,22 +13,26 @@ use super::compose::note_ignored_override;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 
+mod repository;
 mod running;
 
-/// Convert a Compose file into a package, or import an app that is already running.
+/// Convert a Compose file into a package or many stacks into a repository, or import a running app.
 ///
 /// Also reads the files next to the Compose file, and metadata from CasaOS, Coolify, Dokploy, Runtipi and Umbrel. A
 /// report lists what was changed, removed or rejected. `hearth install FILE` does the same conversion without writing a
 /// package.
 ///
+/// With --to-repository, Hearth converts every Compose stack in a directory, and lists which stacks need a decision or
+/// stay on Compose. Credentials are encrypted or left out. Add `-o json` to get the report as JSON.
+///
 /// With --running, Hearth imports a Compose project, a container, or a CasaOS, Runtipi or umbrelOS app, along with its
 /// data. To combine projects and containers that depend on each other into one app, list them together.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth import docker-compose.yml -o photos/ --name photos\n  hearth install ./photos\n  hearth import --running\n  hearth import --running photos --dry-run\n  hearth import --running forge postgres --host-name git.home.arpa"
+    after_help = "Examples:\n  hearth import docker-compose.yml -o photos/ --name photos\n  hearth install ./photos\n  hearth import stacks/ --to-repository homelab/\n  hearth import --running\n  hearth import --running photos --dry-run\n  hearth import --running forge postgres --host-name git.home.arpa"
 )]
 pub(super) struct Import {
-    /// Compose file to convert, or its directory. With --running, the app to import.
+    /// Compose file to convert, or its directory. With --to-repository, the directory with the stacks. With --running, the app to import.
     #[arg(required_unless_present = "running")]
     file: Option<PathBuf>,
     /// With --running: other projects or containers to include in the same app.
@@ -45,6 +49,8 @@ pub(super) struct Import {
     pub(super) running: bool,
     #[command(flatten)]
     options: running::RunningOptions,
+    #[command(flatten)]
+    repository: repository::RepositoryOptions,
 }
 
 pub(super) async fn import_app(args: Import, client: &crate::client::Client, out: &Output) -> Outcome {
@@ -63,6 +69,9 @@ pub(super) fn read_project(path: &Path, exit: Exit) -> Result<LocalFiles, Failur
 
 pub(super) fn run(args: &Import, out: &Output) -> Outcome {
     let path = args.file.as_deref().unwrap_or(Path::new("."));
+    if let Some(target) = &args.repository.to_repository {
+        return convert_to_repository(path, target, args, out);
+    }
     let LocalFiles { file, files, folder } = read_project(path, Exit::Usage)?;
     if !files.keys().any(|name| OVERRIDE_NAMES.contains(&name.as_str())) {
         note_ignored_override(path, out);
@@ -101,6 +110,21 @@ pub(super) fn run(args: &Import, out: &Output) -> Outcome {
         path.display()
     ));
     Ok(Exit::Done)
+}
+
+/// No package is written, so `-o` selects the format as it does in other commands.
+fn convert_to_repository(source: &Path, target: &Path, args: &Import, out: &Output) -> Outcome {
+    match args.output.as_deref() {
+        None => repository::run(source, target, &args.repository, out),
+        Some(format) if format == Path::new("json") && !out.is_json() => {
+            let out = out.with_document();
+            let outcome = repository::run(source, target, &args.repository, &out);
+            out.print_document(outcome.is_err(), false);
+            outcome
+        }
+        Some(_) => Err(Failure::usage("with --to-repository, -o only accepts json, and replaces --format")
+            .hint("give the new directory as the value of --to-repository")),
+    }
 }
 
 fn print_report(report: &ImportReport, out: &Output) {

@@ -21,6 +21,7 @@ mod support;
 mod credentials;
 mod removed_apps;
 mod repository;
+mod stacks;
 mod rollback;
 mod edit;
 mod set;

@@ -18,13 +18,13 @@ use crate::exit::{Exit, Failure};
 use crate::resource::Target;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
-pub(super) enum Layout {
+pub(in crate::commands) enum Layout {
     #[default]
     Flat,
     Repository,
 }
 
-pub(super) struct ExportFile {
+pub(in crate::commands) struct ExportFile {
     /// The path within the export's directory.
     pub(super) path: PathBuf,
     text: String,
@@ -32,8 +32,15 @@ pub(super) struct ExportFile {
     pub(super) is_private: bool,
 }
 
+impl ExportFile {
+    /// A file that has no credentials in plain text.
+    pub(in crate::commands) fn shared(path: &str, text: String) -> Self {
+        Self { path: path.into(), text, is_private: false }
+    }
+}
+
 /// The files of one object, starting with its manifest.
-pub(super) fn files_of(
+pub(in crate::commands) fn files_of(
     target: &Target,
     object: &Value,
     layout: Layout,
@@ -103,7 +110,7 @@ pub(super) fn declares(file: &Path, object: &Value) -> bool {
 }
 
 /// Writes all files, or none if one of them already exists.
-pub(super) fn write(
+pub(in crate::commands) fn write(
     folder: &Path,
     files: &[&ExportFile],
     layout: Layout,

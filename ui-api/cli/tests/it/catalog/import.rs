@@ -72,6 +72,38 @@ async fn app_with_a_caller_moves_only_if_that_is_accepted() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn converted_repository_fits_the_imported_app() {
+    // Both directories are named `config`, so their data directories depend on the order of the mounts.
+    let server = FullServer::start().await;
+    add_original(&server, "notes", "DB_PASSWORD=s3cret-value");
+    let mount =
+        |source, target| json!({ "Type": "bind", "Source": source, "Destination": target, "RW": true });
+    let mounts = [("/opt/b/config", "/b"), ("/opt/a/config", "/a")];
+    change_original(&server, "notes", |it| it["Mounts"] = json!(mounts.map(|(from, to)| mount(from, to))));
+    let directory = || OtherPath::Directory { bytes: 9, is_partial: false, folder_problem: None };
+    server
+        .machine
+        .change_originals(|all| all.paths.extend(mounts.map(|(path, _)| (path.to_owned(), directory()))));
+    let compose = "services: { notes: { image: 'example/notes:1', ports: ['8085:8085'], \
+                   environment: [DB_PASSWORD=s3cret-value], volumes: ['/opt/b/config:/b', '/opt/a/config:/a'] } }";
+    let [source, target] = ["notes", "out"].map(|name| server.folder.path().join(name).display().to_string());
+    std::fs::create_dir(&source).unwrap();
+    std::fs::write(format!("{source}/compose.yaml"), compose).unwrap();
+
+    run(&server, &format!("import {source} --to-repository {target}"), Exit::Done).await;
+    run(&server, "import --running notes --yes --timeout 40s", Exit::Done).await;
+    let before = get(&server, "container/notes-notes").await;
+    run(&server, &format!("apply -R -f {target} --wait --timeout 40s"), Exit::Done).await;
+    let after = get(&server, "container/notes-notes").await;
+    assert_eq!(before["spec"]["mounts"].as_array().unwrap().len(), 2, "{before}");
+    assert_eq!(
+        [&after["spec"]["mounts"], &after["spec"]["env"]],
+        [&before["spec"]["mounts"], &before["spec"]["env"]]
+    );
+    server.running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn failed_attempt_is_repeated_with_other_answers() {
     let server = FullServer::start().await;
     add_original(&server, "loader", "TZ=UTC");
