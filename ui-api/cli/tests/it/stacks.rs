@@ -354,6 +354,16 @@ async fn stack_behind_a_vpn_joins_the_app_of_the_vpn() {
 }
 
 #[tokio::test]
+async fn parts_that_deployment_generates_need_a_decision() {
+    let fields =
+        "extends: { file: ../base.yml, service: logging }, environment: { LOGIN: 'op://vault/web/login' },";
+    let homelab = Homelab::new(&[("web/compose.yaml", &WEB.replace("image:", &format!("{fields} image:")))]);
+    let report = homelab.convert(&[]).await;
+    assert!(["../base.yml", "LOGIN"].iter().all(|it| mentions(&report["web"]["reasons"], it)), "{report}");
+    assert_eq!(homelab.spec("web")["access"]["who"], "Household");
+}
+
+#[tokio::test]
 async fn merges_overrides_includes_and_base_files() {
     let homelab = Homelab::new(&[
         ("base.yml", "services: { base: { image: base:1, environment: { SIZE: small } } }"),

@@ -130,7 +130,9 @@ fn normalize_ports(service: &mut Value) {
 fn normalize_environment(name: &str, service: &mut Value, findings: &mut Findings) {
     let Some(Value::Object(environment)) = service.get_mut("environment") else { return };
     environment.retain(|variable, value| {
-        if value.is_null() && (is_credential_name(variable) || unset::is_provided(variable)) {
+        let is_expected = value.is_null() && (is_credential_name(variable) || unset::is_provided(variable));
+        // 1Password replaces its references at deployment.
+        if is_expected || text(value).trim_start_matches(['{', ' ']).starts_with("op://") {
             *value = unset::marker(&variable.replace(|it: char| !it.is_ascii_alphanumeric(), "_")).into();
         } else if value.is_null() {
             findings.note(format!("{variable} has no value, so it is not set for {name}."));

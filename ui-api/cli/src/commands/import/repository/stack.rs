@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use super::discover::ComposeFile;
 use super::groups::Member;
-use super::model::{Sources, entries, items};
+use super::model::{Sources, entries, items, services_mut};
 use super::report::Findings;
 use super::secrets::is_credential_name;
 use super::tree::{Tree, file_name, is_yaml};
@@ -219,7 +219,9 @@ impl Reader<'_> {
         let (mut texts, mut is_changed) = (Vec::new(), false);
         for document in documents {
             record.add_document(&document.value);
-            let (mut filled, Record { used, decisions, .. }) = (document.value.clone(), &mut *record);
+            let mut filled = document.value.clone();
+            self.remove_missing_bases(path, &mut filled, &mut record);
+            let Record { used, decisions, .. } = &mut *record;
             StandIns { values: &values, used, decisions }.fill_document(&mut filled);
             is_changed |=
                 entries(&document.value).any(|(key, it)| !key.starts_with("x-") && filled[key] != *it);
@@ -233,6 +235,24 @@ impl Reader<'_> {
             ));
         }
         Ok(if is_changed { texts.join("---\n") } else { content })
+    }
+
+    /// A base file may be generated at deployment, like an env file. A service with an image of its own can do without it.
+    fn remove_missing_bases(&self, path: &Path, document: &mut Value, record: &mut Record) {
+        for (name, service) in services_mut(document) {
+            let Some(file) = service["extends"]["file"].as_str().map(str::to_owned) else { continue };
+            let is_missing = !file.contains('$') && path.with_file_name(&file).symlink_metadata().is_err();
+            if is_missing
+                && service["image"].is_string()
+                && let Some(fields) = service.as_object_mut()
+            {
+                fields.remove("extends");
+                record.lacks_file = true;
+                record
+                    .decisions
+                    .push(format!("{file} does not exist, so {name} lacks the settings that it extends"));
+            }
+        }
     }
 
     /// Returns the values of an example, or no values, in place of a required env file that is missing.
