@@ -86,7 +86,7 @@ fn claim<K: Ord>(holders: &mut BTreeMap<K, String>, key: K, app: &str) -> Option
     Some(holders.entry(key).or_insert_with(|| app.to_owned()).clone()).filter(|holder| holder != app)
 }
 
-/// Stacks with the same name are told apart by their directories.
+/// Stacks with the same name get the name of their directory as a prefix.
 fn assign_names(conversions: &mut [Conversion]) {
     let preferred = Vec::from_iter(apps(conversions).map(|(app, _)| app.name.clone()));
     let mut taken = BTreeSet::new();
