@@ -70,6 +70,7 @@ export interface Endpoints {
   "GET /hearth/v1/git-keys": { response: Schemas["GitPublicKeys"]; };
   "POST /hearth/v1/git-keys/export": { body: Schemas["GitKeysExportRequest"]; response: Schemas["GitKeysExport"]; };
   "POST /hearth/v1/git-keys/import": { body: Schemas["GitKeysImportRequest"]; response: Schemas["GitPublicKeys"]; };
+  "GET /hearth/v1/git-sources/{name}/rollout": { path: { name: string; }; query?: { commit?: string; }; response: Schemas["Rollout"]; };
   "GET /hearth/v1/history": { query?: { continue?: string; controllers?: boolean; limit?: number; }; response: Schemas["HistoryPage"]; };
   "GET /hearth/v1/history/{plural}/{namespace}/{name}": { path: { plural: string; namespace: string; name: string; }; response: { items: Schemas["ChangeWithSpec"][]; }; };
   "GET /hearth/v1/history/{plural}/{name}": { path: { plural: string; name: string; }; response: { items: Schemas["ChangeWithSpec"][]; }; };
@@ -1297,6 +1298,57 @@ export interface Schemas {
   GitPublicKeys: {
     /** The age recipient for `.sops.yaml`. */
     ageRecipient: string;
+  };
+  /** Observed state of a GitSource. */
+  GitSourceStatus: {
+    /** The age public key for which to encrypt Secrets with SOPS. */
+    ageRecipient?: string;
+    /** Time at which that commit was applied. */
+    appliedAt?: string;
+    /** Last commit that passed validation. The server keeps its objects as this commit declares them. */
+    appliedCommit?: string;
+    /** Objects that this one waits for. `hearth why` follows them to the root cause. */
+    blockedBy?: Schemas["ObjectRef"][];
+    /** Conditions of the object, by type. */
+    conditions?: Schemas["StatusCondition"][];
+    /** Fields whose observed value differs from the desired value. Empty means in sync. */
+    differences?: Schemas["FieldDiff"][];
+    /** Details of a change made outside Hearth; `differences` lists the changed fields. */
+    drift?: Schemas["Drift"];
+    /** Newest commit of the branch at the last successful poll. */
+    fetchedCommit?: string;
+    /** For SSH: the fingerprint of the host key that is pinned for that URL. */
+    hostKey?: string;
+    /** The last value of the annotation `hearth.dev/reconcile-requested-at` that was followed by a poll. */
+    lastHandledReconcileAt?: string;
+    /** Human-readable explanation of the summary. */
+    message?: string;
+    /** `message` as codes with parameters, for translation. */
+    messageCoded?: {
+      [k: string]: unknown;
+    };
+    /** Time of the next attempt after a failure. */
+    nextTryAt?: string;
+    /** Number of objects that the applied commit declares. */
+    objects?: number;
+    /** Generation of the spec that this status refers to. */
+    observedGeneration?: number;
+    /** Objects that are no longer declared, and are kept until an admin confirms their deletion. */
+    pendingRemoval?: Schemas["PendingRemoval"];
+    /** The first 50 problems that keep a commit or an object from being applied. */
+    problems?: Schemas["SourceProblem"][];
+    /** Progress of the running operation. */
+    progress?: Schemas["Progress"];
+    /** For SSH: the public key to add to the repository as a read-only deploy key. */
+    publicKey?: string;
+    /** Machine-readable reason for the summary. */
+    reason?: Schemas["Reason"];
+    /** State of the object in one word. */
+    summary?: Schemas["Summary"];
+    /** The first 50 declared objects that already exist and must be adopted with `hearth git adopt`. */
+    unmanaged?: string[];
+    /** URL of the last poll. */
+    url?: string;
   };
   /** Access outside the sandbox that the package requests. */
   Grant: {
@@ -3245,6 +3297,37 @@ export interface Schemas {
     snapshot?: string;
     toVersion?: string;
   };
+  /** How far a commit of a Git source is in effect. */
+  Rollout: {
+    /** The issues of the objects that the commit declares. */
+    issues: Schemas["Issue"][];
+    phase: Schemas["RolloutPhase"];
+    /** The status of the GitSource. */
+    status: Schemas["GitSourceStatus"];
+    /** The objects that do not run as the commit declares them. */
+    waitingFor: Schemas["ObjectRef"][];
+  };
+  RolloutPhase:
+    /** The server has yet to fetch or apply the commit. */
+    | "Pending"
+    /** The commit is applied, and its objects are starting or updating. */
+    | "Progressing"
+    /** The commit is applied, and its objects run as declared. */
+    | "Healthy"
+    /** The commit is invalid, or declares objects that must be adopted first. */
+    | "Rejected"
+    /** The source is suspended, or waits for an admin's approval or for the confirmation of deletions. */
+    | "Blocked"
+    /** An app's update was rolled back. */
+    | "RolledBack"
+    /** An object has an issue that waiting does not end. */
+    | "Unhealthy"
+    /** The commit is neither applied nor the branch's latest one. */
+    | "Superseded";
+  RolloutQuery: {
+    /** The commit's hash, or its beginning, in lowercase. Defaults to the branch's latest commit at the last poll. */
+    commit?: string | null;
+  };
   /** Phase of a Backup or a Restore. */
   RunPhase:
     /** Queued, or opening the target. */
@@ -3597,6 +3680,30 @@ export interface Schemas {
     /** The declared objects that don't exist and will be created. An admin may have deleted them on purpose. */
     created: Schemas["ObjectRef"][];
     objects: Schemas["AdoptedObject"][];
+  };
+  /** A problem in a file of the repository. */
+  SourceProblem: {
+    /** Path of the file in the repository. */
+    file?: string;
+    /** Line in the file, starting at 1. */
+    line?: number;
+    /** What is wrong and how to fix it. */
+    message: string;
+  };
+  /** A condition, as in the Kubernetes API conventions. */
+  StatusCondition: {
+    /** Time of the last change of `status`. */
+    lastTransitionTime: string;
+    /** Human-readable explanation; may be empty. */
+    message: string;
+    /** Generation of the object that the condition describes. */
+    observedGeneration: number | null;
+    /** Short name of the cause, in CamelCase. */
+    reason: string;
+    /** `True`, `False` or `Unknown`. */
+    status: string;
+    /** Type of the condition, such as `Ready`. */
+    type: string;
   };
   /** `GET /hearth/v1/storage` */
   Storage: {
