@@ -46,6 +46,8 @@ WORKER = """  worker-{number}:
 # Hearth reuses a scan of a container's files for at least 10 seconds, which a periodic resync could never do. The extra
 # second makes the rounds meet the apps' health checks, which run every 10 seconds, at different moments.
 RESYNC_PAUSE = 11
+# For a minute, Hearth polls the sockets of a new service that has neither a health check nor a port.
+STARTUP = 70
 
 
 def startup_app(images, name):
@@ -158,7 +160,7 @@ def measure_cold_starts(args, hearth, compose):
 
 def measure_idle(args, hearth):
     """Processor time and memory of an idle server."""
-    time.sleep(10)
+    time.sleep(STARTUP)
     before, started_at = hearth.processor_seconds(), time.monotonic()
     time.sleep(args.idle)
     used, elapsed = hearth.processor_seconds() - before, time.monotonic() - started_at
