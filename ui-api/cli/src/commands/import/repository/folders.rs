@@ -76,7 +76,7 @@ impl Folders {
         let parts = Vec::from_iter(path.split('/').filter(|part| !matches!(*part, "" | "_data" | "volumes")));
         let is_volume = path.starts_with("/var/lib/docker/");
         let stem = parts[parts.len().saturating_sub(if is_volume { 1 } else { 2 })..].join("-");
-        let own_path = Some(path.to_owned()).filter(|_| is_on_server && check_folder_path(path).is_none());
+        let own_path = (is_on_server && check_folder_path(path).is_none()).then(|| path.to_owned());
         let is_empty = own_path.is_none();
         let name = self.insert(path, &stem, own_path, None, SecretValues::new());
         if is_empty {
