@@ -13,7 +13,7 @@ use hearth_simulation::settle::key;
 use serde_json::{Value, json};
 
 use crate::addresses::action;
-use crate::machines::{home, wait_until_ready};
+use crate::machines::{home, on, wait_until_ready};
 use crate::manifests::{app, object, secret, with};
 use crate::simulation::Simulation;
 
@@ -168,6 +168,25 @@ fn maintenance_holds_requests_without_a_reload() {
         simulation.apply(&request);
         assert_eq!(watch_visits(&mut simulation, OPERATION_SECONDS), [200, 503, 200], "{maintenance:?}");
         assert_eq!(count_reloads(&simulation), reloads, "{maintenance:?}");
+    }
+}
+
+#[test]
+fn requests_wait_during_a_move_and_on_a_joined_machine() {
+    let mut simulation = install(home(1, &["attic"]));
+    for (node, app) in [("attic", notes(1, "light")), ("attic", restarted()), ("main", restarted())] {
+        simulation.apply(&on(node, app));
+        let deadline = simulation.clock.elapsed() + Duration::from_secs(OPERATION_SECONDS);
+        let mut was_held = false;
+        while !was_held || is_held(&simulation) {
+            assert!(simulation.clock.elapsed() < deadline, "{}", simulation.describe_objects());
+            simulation.step();
+            was_held |= is_held(&simulation);
+            let status = simulation.machine.http_get(HOST).status;
+            assert_eq!(status, if is_held(&simulation) { 503 } else { 200 }, "{node}");
+        }
+        assert_eq!(watch_visits(&mut simulation, 30), [200], "{node}");
+        assert_eq!(simulation.machines_running("household", "notes"), [node]);
     }
 }
 
