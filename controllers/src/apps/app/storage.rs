@@ -141,10 +141,7 @@ pub(super) fn plan_urgent(desired: &Desired<App>, observed: &AppObservation) -> 
             })
         }
         Some(_) => Some(step(MoveWork::Reopen)),
-        // The data is then reported as missing, and can be restored. It stays on the Disk, should that return.
-        None if storage.is_disk_removed && to != *place => {
-            when_stopped(StopCause::DiskUnavailable, step(MoveWork::Forget))
-        }
+        // A Disk that was removed may be added again. Only a restore or a deletion gives up the data on it.
         None if storage.unusable.contains(place) => when_stopped(
             StopCause::DiskUnavailable,
             wait_for_disk(place, text!(PlaceHasData, "which holds the app's data")),
