@@ -17,13 +17,13 @@ use super::journal::{Hold, Journal};
 use super::logs::SavedLogs;
 use super::sources::Sources;
 use crate::apps::app::AppSettings;
-use crate::apps::app::observe::Files;
+use crate::apps::app::observe::{Files, last_admitted};
 use crate::apps::app::record::{Origin, RECORD, record};
 use crate::apps::completed_jobs::COMPLETED_JOBS_FILE;
 
 /// Returns the files for restoring into an existing App. As after a rollback, the spec stays unchanged, and a version
 /// newer than the backup is put on hold, so that Hearth does not reinstall it automatically.
-pub(crate) fn in_place(mut live: Files, saved: &Files) -> Result<Files, String> {
+pub(crate) fn in_place(app: &App, mut live: Files, saved: &Files) -> Result<Files, String> {
     let (mut journal, mut sources) = (Journal::parse(&live)?, Sources::read(&live));
     let Some(restored) = Journal::parse(saved)?.current else { return Ok(live) };
     sources.extend(Sources::read(saved));
@@ -36,7 +36,13 @@ pub(crate) fn in_place(mut live: Files, saved: &Files) -> Result<Files, String> 
         .take()
         .zip(running.clone())
         .map(|(hold, (source, _))| (hold.source.unwrap_or(source), hold.version));
-    journal.hold = updating.or(held).or(running).and_then(|(source, version)| {
+    let known = updating.or(held).or(running);
+    // Its update may not have begun yet.
+    let waiting = last_admitted(&Desired::timeless(Arc::new(app.clone())), &live, &AppSettings::default())
+        .map(|source| sources.keep(&source, &live))
+        .filter(|declared| known.as_ref().is_some_and(|(_, version)| declared.is_other_release(version)))
+        .map(|declared| (declared.source.clone(), declared));
+    journal.hold = waiting.or(known).and_then(|(source, version)| {
         let source = version.is_other_release(&restored).then_some(source);
         let has_newer_digests = version.is_pinned() && !version.has_same_images(&restored);
         (source.is_some() || has_newer_digests).then_some(Hold {

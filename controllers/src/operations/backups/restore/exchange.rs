@@ -110,7 +110,8 @@ async fn exchange(
     restored.app.spec.storage =
         backends.moves.find_placement(instance).await?.place.disk().map(str::to_owned);
     let mut files = match live.as_ref().filter(|_| lost.is_none()) {
-        Some(_) => restored::in_place(
+        Some(live) => restored::in_place(
+            live,
             backends.instance_files.load_files(instance).await?.unwrap_or_default(),
             &restored.files,
         )

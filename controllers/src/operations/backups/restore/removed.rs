@@ -13,7 +13,7 @@ use hearth_engine::{Object, Store, WriteOptions};
 use hearth_kinds::backup::{ItemPhase, ItemStatus};
 use hearth_kinds::{App, Restore};
 use hearth_meta::node::MAIN;
-use hearth_meta::{Summary, Text, text};
+use hearth_meta::{Reason, Summary, Text, text};
 
 use super::{app, copy, lost_disks, machine, revoked, secrets, storage, survivor};
 use crate::apps::app::{KeptApp, check_kept_passwords, has_kept_data};
@@ -29,6 +29,8 @@ use crate::support::typed::ResourceExt;
 const BROUGHT_BACK_BY: &str = "hearth.dev/brought-back-by";
 /// How long the restore waits for the app to report the version of its kept data.
 const VERSION_DEADLINE: Duration = Duration::from_mins(5);
+/// How long the restore waits for the removal of the app to end.
+const REMOVAL_DEADLINE: Duration = Duration::from_mins(5);
 
 /// Brings the current item back if it is a removed app with kept data. Returns whether that completes the item.
 pub(super) async fn bring_back(
@@ -41,6 +43,9 @@ pub(super) async fn bring_back(
         return Ok(false);
     }
     let (store, item) = (&home.store, phase.item.item.clone());
+    if restore.spec.paths.is_empty() && !copy::is_copy(restore) {
+        wait_for_removal(store, phase).await?;
+    }
     if let Some((kept, mut app)) = find(store, &*home.machines, restore, (&item, description)).await? {
         if !kept.record.is_deleted {
             let saved = app::read(restore, &phase.item, description)?;
@@ -66,6 +71,19 @@ pub(super) async fn bring_back(
     let is_settled = || store.by_uid(app.uid()).is_none_or(|app| has_settled(&app)).then_some(());
     phase.wait_for(VERSION_DEADLINE, is_settled).await;
     Ok(false)
+}
+
+/// An app that is being removed is neither installed nor gone, so its restore begins when the removal has ended.
+async fn wait_for_removal(store: &Store, phase: &Phase<'_>) -> Result<(), Halt> {
+    let has_ended = || {
+        let app = find_object(store, &phase.item.item).filter(|it| it.is::<App>());
+        app.is_none_or(|app| !app.is_terminating()).then_some(())
+    };
+    phase.wait_for(REMOVAL_DEADLINE, has_ended).await.ok_or_else(|| describe_removal().into())
+}
+
+fn describe_removal() -> Text {
+    text!(RestoreAwaitsRemoval, "The app is still being removed; restore it when the removal has finished")
 }
 
 /// Whether the App reports the version of its data, or will not get that far without help.
@@ -165,6 +183,12 @@ pub async fn check_restore(
 ) -> Result<Option<Text>, BackendError> {
     let text = machines.backends(MAIN)?.repositories.read_description(target, snapshot).await?;
     let check = async {
+        let is_stuck = |app: &Object| app.is_terminating() && app.common().reason == Some(Reason::Paused);
+        if !copy::is_copy(restore)
+            && find_object(store, item).is_some_and(|it| it.is::<App>() && is_stuck(&it))
+        {
+            return Err(describe_removal().into());
+        }
         let mut description = Description::parse(&text)?;
         revoked::restrict_app(store, restore, &mut description, None).await?;
         let status = ItemStatus { item: item.to_owned(), ..ItemStatus::default() };
