@@ -14,14 +14,14 @@ use hearth_kinds::backup::ItemStatus;
 use hearth_kinds::folder_writers::{written_by_app, written_by_share};
 use hearth_kinds::paths::{mount_point, split_path};
 use hearth_kinds::{App, BackupSpace, BackupTarget, Disk, Folder, Share};
-use hearth_meta::{Text, text};
+use hearth_meta::{Reason, Text, text};
 
 use super::BackupContext;
 use super::joined::find_object;
 use super::lost::list_folders;
 use super::procedure::{Halt, Phase};
 use crate::storage::disk::is_usable;
-use crate::storage::folder::{find_folder, folder_ref};
+use crate::storage::folder::{find_folder, find_problem, folder_ref};
 
 /// How long a backup waits for the NAS to be mounted, since an overdue backup starts right after a boot.
 const MOUNTING_TIME: Duration = Duration::from_secs(45);
@@ -103,13 +103,16 @@ pub(super) fn check_folder(store: &Store, item: &str) -> Result<(), Halt> {
         .map_or(Ok(()), |disk| Err(describe_offline_nas(disk).into()))
 }
 
-/// Inspects a Folder and gives its NAS time to wake up, even if the admin mounted the share.
+/// Inspects a Folder and gives its NAS time to wake up, even if the admin mounted the share. It also waits out the last
+/// step of a move, during which the Folder is unusable.
 pub(super) async fn inspect_folder(machine: &BackupContext, folder: &Folder) -> Result<ObservedFolder, Halt> {
-    let (folder, subfolders, mut pauses) = (folder_ref(folder), BTreeSet::new(), 0..WAKING_PAUSES);
+    let (reference, subfolders, mut pauses) = (folder_ref(folder), BTreeSet::new(), 0..WAKING_PAUSES);
     loop {
         let observed =
-            machine.backends.folders.inspect(&folder, &subfolders).await.map_err(Halt::for_item_only)?;
-        if observed.state != FolderState::Unreachable || pauses.next().is_none() {
+            machine.backends.folders.inspect(&reference, &subfolders).await.map_err(Halt::for_item_only)?;
+        let is_passing = observed.state == FolderState::Unreachable
+            || find_problem(folder, &observed).is_some_and(|it| it.reason == Reason::DependencyNotReady);
+        if !is_passing || pauses.next().is_none() {
             return Ok(observed);
         }
         machine.store.clock().sleep(WAKING_PAUSE).await;
