@@ -17,7 +17,7 @@ use hearth_engine::Object;
 use hearth_engine::pause::Pause;
 use hearth_kinds::{App, Backup, Exposure, HealthIssue, HomeNetwork, Image, MdnsName, Move, Restore, SYSTEM};
 use hearth_meta::labels::DISPLAY_NAME;
-use hearth_meta::labels::{OWNER_UID, RESTORE_TEST};
+use hearth_meta::labels::{OWNER_UID, RESTORE_TEST, TASK};
 use hearth_meta::text::ErrorText;
 use hearth_meta::{ObjectRef, Reason, Summary, Text, text};
 use hearth_wire::Caller;
@@ -87,7 +87,7 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
             continue;
         }
         let tree = objects.trace(&object.key().reference());
-        explained.extend(tree.steps.iter().map(|step| step.reference.clone()));
+        explained.extend(tree.list_explained().map(|step| step.reference.clone()));
         let (owner, mut chain) = (objects.top_owner(object), tree.chain());
         let is_dependent = !std::ptr::eq(owner, object);
         if is_dependent {
@@ -176,11 +176,12 @@ fn is_unready(object: &Object) -> bool {
 
 /// Their BackupTarget reports how backups and restore tests have ended. A full Disk is reported with what it affects.
 /// A mistyped file name concerns only who typed it. An Import whose plan was only shown does nothing.
-/// A Disk reports the damage that a check has left, and an App that its image is gone.
+/// A Disk reports the damage that a check has left, and an App that its image is gone or that a scheduled command has failed.
 fn is_routine(object: &Object, objects: &Objects) -> bool {
     let labels = object.metadata.labels.as_ref();
     let app = labels.and_then(|labels| objects.by_uid(labels.get(OWNER_UID)?)).unwrap_or(object);
     object.is::<Backup>()
+        || labels.is_some_and(|labels| labels.contains_key(TASK))
         || object.is::<Image>() && reason_of(app) == Some(Reason::ImageGone)
         || object.is::<hearth_kinds::Disk>() && reason_of(object) == Some(Reason::DiskFull)
         || reason_of(object) == Some(Reason::DiskCheckFailed)

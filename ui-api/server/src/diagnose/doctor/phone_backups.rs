@@ -26,11 +26,11 @@ fn describe_obstacle(user: &str, obstacle: Option<PhoneBackupObstacle>) -> Check
         Some(PhoneBackupObstacle::FolderMissing) => {
             text!(PhoneFolderMissing, "{user}'s camera folder was renamed, moved or deleted")
         }
-        // The share's disk, or Samba, has an issue of its own.
+        // The share's disk, or Samba, has an issue of its own. The user has access, so an issue about that must end.
         _ => {
             let message =
                 text!(PhoneShareUnavailable, "the share with {user}'s camera folder is unavailable");
-            return Check::ok(CHECK, message).unknown();
+            return Check::ok(CHECK, message);
         }
     };
     let advice = text!(

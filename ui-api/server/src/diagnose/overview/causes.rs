@@ -7,6 +7,7 @@ use std::sync::Arc;
 use hearth_engine::Object;
 use hearth_kinds::Disk;
 use hearth_kinds::{App, Power};
+use hearth_meta::labels::TASK;
 use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason, ReasonClass, Summary};
 
@@ -120,7 +121,9 @@ impl Objects {
         {
             return blockers;
         }
-        let unready = self.dependents(object).filter(|dependent| !summary_of(dependent).is_none_or(is_fine));
+        let is_task = |it: &Object| it.metadata.labels.as_ref().is_some_and(|all| all.contains_key(TASK));
+        let unready =
+            self.dependents(object).filter(|it| !summary_of(it).is_none_or(is_fine) && !is_task(it));
         unready.map(|dependent| dependent.key().reference()).collect()
     }
 }
@@ -141,6 +144,15 @@ impl<'a> CauseTree<'a> {
             (!step.is_ready(), !step.has_causes, is_problem && !step.has_causes, step.depth, step.weight())
         });
         root.unwrap_or(&self.steps[0])
+    }
+
+    /// The steps that need no issue of their own. An image that cannot be pulled doesn't explain a failing container.
+    pub(super) fn list_explained(&self) -> impl Iterator<Item = &Step<'a>> {
+        let is_pull = self.root().reference.kind == "Image";
+        self.steps.iter().filter(move |step| {
+            let is_failing = !step.has_causes && step.object.is_some_and(needs_action);
+            !(is_pull && is_failing && step.reference.kind == "Container")
+        })
     }
 
     /// The existing objects from the start to the root cause.
