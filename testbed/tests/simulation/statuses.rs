@@ -72,6 +72,11 @@ fn statuses_are_true_after_pauses_and_rollbacks() {
 }
 
 #[test]
+fn statuses_are_true_after_overlapping_operations() {
+    run(18, &script::known_overlaps());
+}
+
+#[test]
 fn statuses_are_true_after_random_actions() {
     match number("HEARTH_SIMULATION_SEED") {
         Some(seed) => run_random(seed),

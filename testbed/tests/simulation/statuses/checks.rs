@@ -86,7 +86,7 @@ pub(super) fn run(home: &mut Home) {
     availability::check(home, &reports, &truth);
     changes::check(home, &reports, &truth);
     issues::check(home, &reports, &truth);
-    agreement::check(home, &reports);
+    agreement::check(home, &reports, &truth);
     if home.violations.len() > known {
         print_state(home, &reports, &truth);
     }

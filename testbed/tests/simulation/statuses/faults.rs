@@ -52,10 +52,12 @@ pub(super) fn cause(home: &mut Home, accident: Accident) {
         Accident::ServerCrash => {
             simulation.crash();
             simulation.start().unwrap();
+            home.copy_store();
         }
         Accident::PowerCut => {
             simulation.power_off(Duration::from_mins(1));
             simulation.power_on().unwrap();
+            home.copy_store();
         }
     }
 }

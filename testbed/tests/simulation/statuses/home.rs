@@ -5,6 +5,8 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use hearth_engine::Clock;
+use hearth_kinds::Container;
+use hearth_meta::Reason;
 use hearth_simulation::Simulation;
 
 use super::model::Model;
@@ -41,19 +43,40 @@ impl Home {
         (simulation.serves_api, simulation.has_unscheduled_reads) = (true, true);
         let started_at = Instant::now();
         simulation.power_on().unwrap();
-        simulation.block_on(simulation.store().copy_if_due());
         let (model, versions, violations, reported) = Default::default();
-        Self { simulation, scenario, model, versions, chat, violations, reported, started_at }
+        let home = Self { simulation, scenario, model, versions, chat, violations, reported, started_at };
+        home.copy_store();
+        home
     }
 
     pub(super) fn settle(&mut self) {
         let quiet = Duration::from_secs(self.scenario.quiet_seconds);
-        // A server that seems idle at first may only be waiting for its next poll.
-        for _ in 0..2 {
+        let deadline = self.simulation.clock.elapsed() + Duration::from_secs(self.scenario.progress_seconds);
+        // A server that seems idle may only be waiting for its next poll, and an issue takes two samples.
+        let mut remaining_polls = self.scenario.polls;
+        loop {
             self.simulation.run_until_quiet(quiet).unwrap_or_else(|error| panic!("{error}"));
+            if self.is_app_starting() && self.simulation.clock.elapsed() < deadline {
+                remaining_polls = self.scenario.polls;
+            } else if remaining_polls == 0 {
+                return;
+            }
+            remaining_polls -= 1;
             self.simulation.skip(quiet / 2);
         }
-        self.simulation.run_until_quiet(quiet).unwrap_or_else(|error| panic!("{error}"));
+    }
+
+    /// An app writes nothing while it waits for its health deadline.
+    fn is_app_starting(&self) -> bool {
+        let containers = self.simulation.store().all_of::<Container>();
+        containers
+            .iter()
+            .any(|it| it.status.as_ref().is_some_and(|status| status.common.reason == Some(Reason::Starting)))
+    }
+
+    /// Copies the configuration database, which a real server does by itself after its start.
+    pub(super) fn copy_store(&self) {
+        self.simulation.block_on(self.simulation.store().copy_if_due());
     }
 
     pub(super) fn run_briefly(&mut self, changes: u64) {

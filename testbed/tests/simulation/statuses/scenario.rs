@@ -10,6 +10,8 @@ use serde_json::Value;
 #[serde(deny_unknown_fields)]
 pub(super) struct Scenario {
     pub(super) quiet_seconds: u64,
+    pub(super) polls: u32,
+    pub(super) progress_seconds: u64,
     pub(super) compose: String,
     pub(super) setup: Vec<Vec<Request>>,
     pub(super) faults: BTreeMap<String, FaultRule>,

@@ -38,6 +38,23 @@ pub(super) fn known_combinations() -> Vec<Action> {
     actions.into_iter().flat_map(|action| [action, Action::Settle]).collect()
 }
 
+/// Operations that begin before another one has ended.
+pub(super) fn known_overlaps() -> Vec<Action> {
+    let (notes, wiki) = (|action| Action::App(App::Notes, action), |action| Action::App(App::Wiki, action));
+    let phrases: [&[Action]; 9] = [
+        &[notes(A::Update(Version(4))), Action::Run(16), notes(A::Uninstall)],
+        &[notes(A::RestoreBackup)],
+        &[wiki(A::Uninstall), Action::Run(2), wiki(A::RestoreBackup)],
+        &[wiki(A::MoveToDisk), Action::Files(FileAction::Permit(Permission::Read))],
+        &[Action::Files(FileAction::RemoveDisk)],
+        &[wiki(A::MoveBack), Action::Files(FileAction::Permit(Permission::Write))],
+        &[Action::Files(FileAction::MountDisk)],
+        &[Action::Begin(Fault::AppHangs(App::Notes)), Action::Begin(Fault::RegistryDown)],
+        &[notes(A::Update(Version(8)))],
+    ];
+    phrases.into_iter().flat_map(|phrase| phrase.iter().copied().chain([Action::Settle])).collect()
+}
+
 pub(super) fn choose(seed: u64) -> Vec<Action> {
     let mut script = Script { random: Random::new(seed), actions: Vec::new(), last_number: 1 };
     while script.actions.len() < MIN_LENGTH {

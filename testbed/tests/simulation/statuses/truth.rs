@@ -17,6 +17,7 @@ pub(super) const MARK_PATH: &str = "/data/mark";
 #[derive(Debug)]
 pub(super) struct Service {
     pub(super) is_running: bool,
+    pub(super) restarts: i64,
     pub(super) version: Version,
     pub(super) color: String,
     pub(super) has_folder: bool,
@@ -48,6 +49,7 @@ impl Truth {
                 Containers::inspect(&machine, &app.container()).now_or_never().unwrap().unwrap()?;
             let service = Service {
                 is_running: container.state.running,
+                restarts: container.state.restarts,
                 version: *versions.by_image_id.get(&container.image_id).expect("the image has had its tag"),
                 color: container.env.get("COLOR").cloned().unwrap_or_default(),
                 has_folder: container.mounts.iter().any(|mount| mount.path == "/photos"),

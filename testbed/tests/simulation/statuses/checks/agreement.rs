@@ -2,14 +2,14 @@
 
 use serde_json::{Value, json};
 
-use super::{Home, Reports, describe_issue};
+use super::{Home, Reports, Truth, describe_issue};
 use crate::statuses::action::App;
 use crate::statuses::client::{entries, text};
 
 /// The sentences with which Home reports no issue.
 const ALL_CLEAR: [&str; 4] = ["Fine", "UpdatesAvailable", "Empty", "Working"];
 
-pub(super) fn check(home: &mut Home, reports: &Reports) {
+pub(super) fn check(home: &mut Home, reports: &Reports, truth: &Truth) {
     let is_clear = reports.issues().is_empty();
     let sentence = &reports.overview["sentence"];
     compare(home, is_clear, "Home's sentence", ALL_CLEAR.contains(&text(&sentence["code"])), sentence);
@@ -28,8 +28,10 @@ pub(super) fn check(home: &mut Home, reports: &Reports) {
     let findings = Vec::from_iter(
         findings.map(|check| format!("{}: {}", text(&check["name"]), text(&check["message"]))),
     );
-    // A pause is a warning, but no issue.
-    if !is_clear || App::ALL.into_iter().all(|app| !home.model.app(app).is_paused) {
+    // A pause is a warning, but no issue. So are crashes from which an app has recovered.
+    let has_warning = App::ALL.into_iter().any(|app| home.model.app(app).is_paused)
+        || truth.services.values().any(|service| service.restarts > 1);
+    if !is_clear || !has_warning {
         compare(home, is_clear, "doctor", findings.is_empty(), &json!(findings));
     }
     check_git_status(home, reports);

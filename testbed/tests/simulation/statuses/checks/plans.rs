@@ -43,7 +43,8 @@ fn check_version(
     }
     let running = truth.running(app).map(|service| service.version);
     // No plan can know that a new version will fail.
-    if matches!(promise.action, AppAction::Update(_)) && promise.version.is_some_and(Version::is_broken) {
+    let may_update = matches!(promise.action, AppAction::Update(_) | AppAction::Install);
+    if may_update && promise.version.is_some_and(Version::is_broken) {
         home.model.app(app).has_failed_update = running != promise.version;
         return None;
     }
