@@ -41,6 +41,8 @@ pub enum Privilege {
     HostNetwork,
     Capability(String),
     UsbDevice(String),
+    /// NVIDIA's hooks run as root on the image's files.
+    NvidiaGpu(String),
     HostPath(String),
     SshKey(String),
     /// Where backups go, which hold password hashes.
@@ -158,7 +160,9 @@ impl Grant {
         match self.privilege.clone() {
             Privilege::HostNetwork => host_network_sentence(),
             Privilege::Capability(name) => CapabilityGrant { name, service: None }.sentence(),
-            Privilege::UsbDevice(path) => DeviceGrant { path, service: None, optional: None }.sentence(),
+            Privilege::UsbDevice(path) | Privilege::NvidiaGpu(path) => {
+                DeviceGrant { path, service: None, optional: None }.sentence()
+            }
             Privilege::HostPath(path) => {
                 text!(GrantHostPath, "Apps and shares can be given access to everything in {path}.")
             }
@@ -313,6 +317,8 @@ pub fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
             let mut all = Vec::from_iter((spec["hostNetwork"] == true).then_some(Privilege::HostNetwork));
             all.extend(capabilities.map(Privilege::Capability));
             all.extend(devices.map(|path| Privilege::UsbDevice(path.into())));
+            let gpus = list("devices").filter(|name| DeviceClass::is_cdi_name(name));
+            all.extend(gpus.map(|name| Privilege::NvidiaGpu(name.into())));
             all
         }
         "Folder" => {

@@ -113,7 +113,8 @@ impl Declarations for StoredDeclarations {
         devices: &[String],
     ) -> Result<Option<Vec<String>>, GateError> {
         let Some(remapping) = &self.remapping else { return Ok(None) };
-        remapping.ensure_mapped(sources, devices).await.map_err(|error| match error {
+        let devices = Vec::from_iter(devices.iter().filter(|path| !DeviceClass::is_cdi_name(path)).cloned());
+        remapping.ensure_mapped(sources, &devices).await.map_err(|error| match error {
             BackendError::NotFound(message) => GateError::NotFound(message),
             error => gate_error(error),
         })

@@ -88,6 +88,7 @@ strict! {
         pids_limit: Option<i64>,
         shm_size: i64,
         devices: Vec<Device>,
+        device_requests: Option<Vec<DeviceRequest>>,
         ulimits: Vec<Ulimit>,
         extra_hosts: Vec<String>,
         group_add: Vec<String>,
@@ -132,6 +133,12 @@ strict! {
         cgroup_permissions: String,
     }
 
+    struct DeviceRequest {
+        driver: String,
+        #[serde(rename = "DeviceIDs")]
+        names: Vec<String>,
+    }
+
     struct Ulimit {
         name: String,
         soft: i64,
@@ -157,7 +164,10 @@ impl ContainerBody {
             image: &self.image,
             networks: connected.chain([host.network_mode.as_str()]).collect(),
             capabilities: &host.cap_add,
-            devices: host.devices.iter().map(|device| device.path_on_host.as_str()).collect(),
+            devices: (host.devices.iter().map(|device| &device.path_on_host))
+                .chain(host.device_requests.iter().flatten().flat_map(|request| &request.names))
+                .map(String::as_str)
+                .collect(),
             binds: host.mounts.iter().filter_map(bind).collect(),
         }
     }

@@ -233,11 +233,16 @@ pub(super) fn admit_devices(review: &mut AdmissionReview<'_>, name: &str, servic
         let text = |key: &str| node.get(key).and_then(Node::as_text).unwrap_or_default().to_owned();
         let (source, target, permissions) = (text("source"), text("target"), text("permissions"));
         let path = format!("services.{name}.devices[{index}]");
-        let normal = source.starts_with("/dev/") && path::clean(&source) == source;
+        let is_gpu =
+            hearth_meta::DeviceClass::is_cdi_name(&source) && (target.is_empty() || target == source);
+        let normal = is_gpu || source.starts_with("/dev/") && path::clean(&source) == source;
         if !normal || !review.package.devices.contains(&source) {
             let message = format!("the app was not granted the device `{source}`; grant it, or remove it");
             review.reject(node, path, message);
-        } else if !(target.is_empty() || (target.starts_with("/dev/") && path::clean(&target) == target)) {
+        } else if !(is_gpu
+            || target.is_empty()
+            || (target.starts_with("/dev/") && path::clean(&target) == target))
+        {
             review.reject(node, format!("{path}.target"), "must be a path under /dev");
         } else if !permissions.chars().all(|c| "rwm".contains(c)) {
             review.reject(node, format!("{path}.permissions"), "must be a combination of r, w and m");

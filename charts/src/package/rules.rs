@@ -183,7 +183,10 @@ fn check_permissions(review: &mut PackageReview<'_>) {
     }
     for (index, device) in requested.devices.iter().enumerate() {
         let field = format!("spec.permissions.devices[{index}].path");
-        review.reject_if(!device.path.starts_with("/dev/"), field, "must be a path under /dev");
+        let is_valid = ["/dev/", hearth_meta::DeviceClass::NVIDIA_PREFIX]
+            .iter()
+            .any(|start| device.path.starts_with(start));
+        review.reject_if(!is_valid, field, "must be a path under /dev, or the CDI name of an NVIDIA GPU");
     }
     for (index, capability) in requested.capabilities.iter().enumerate() {
         let is_grantable = GRANTABLE_CAPABILITIES.contains(&capability.name.as_str());

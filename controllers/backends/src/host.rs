@@ -39,7 +39,7 @@ pub trait Host: Send + Sync {
     async fn lan_addresses(&self) -> Result<Vec<Ipv4Addr>, BackendError>;
 
     /// Returns the device or device directory at a path, sorted. A trailing `*` matches several. Only character devices
-    /// count, and a directory that also contains a disk device is omitted.
+    /// count, and a directory that also contains a disk device is omitted. An NVIDIA GPU is found by its CDI name.
     #[read(FindDevices, target = pattern, remote = Devices)]
     async fn find_devices(&self, pattern: &str) -> Result<Vec<Device>, BackendError>;
 

@@ -7,7 +7,7 @@
 //!
 //! - **Reads** the compose file or package, the app's files in its instance folder, and its child objects.
 //! - **Owns** the app's Images, Network, Volumes, Databases, Containers, Route, MdnsName, Exposure, Revisions and Snapshots, and the
-//!   files in the instance folder. It calls Docker only to save the logs of a failed update.
+//!   files in the instance folder. It calls Docker only to save the logs of a failed update or a scheduled command.
 //! - **Triggered by** changes of the App, its children, its Disk and the MailServer, and by a backup or a restore that needs it stopped (`hold`).
 //! - **Updates** in a transaction that puts back the old version and its data if the new one fails (`update`). It
 //!   deletes data only if the App itself is deleted with `dataPolicy: Delete`.
@@ -41,6 +41,9 @@ pub(crate) mod hold;
 pub(crate) mod hooks;
 pub(crate) mod awaited_files;
 mod repair;
+pub(crate) mod tasks;
+mod schedules;
+mod one_off;
 pub(crate) mod freeze;
 pub(crate) mod moving;
 pub(crate) mod isolation;
@@ -101,15 +104,19 @@ pub use kept_data::snapshots::remove_snapshots;
 pub use kept_data::{DataOwner, EARLIER_APPS, KeptApp, find_data_owner, has_kept_data, list_earlier_apps};
 pub use lint::lint;
 pub use observe::AppObservation;
+pub use one_off::OneOff;
 pub(crate) use record::{Origin, owner};
 pub use record::{RECORD, Record};
 pub(crate) use requests::{awaits_hold, has_unheld_route, wait_for_proxy};
+pub use schedules::request_run;
 pub use settings::AppSettings;
 pub use step::AppStep;
 pub(crate) use stop::{MAINTENANCE_GRACE, describe_kill};
 pub(crate) use update::journal::Journal;
 pub(crate) use update::restored;
-pub use update::{AppOutline, failed_update_log, kept_compose_files, outline, snapshot_for_rollback};
+pub use update::{
+    AppOutline, failed_update_log, kept_compose_files, outline, schedule_log, snapshot_for_rollback,
+};
 
 /// How many apps are installed or updated at once, so that a slow disk is not overloaded.
 pub const INSTALL_SLOTS: usize = 3;

@@ -39,6 +39,7 @@ mod members;
 mod oidc;
 mod pages;
 mod replicas;
+mod schedules;
 mod slug;
 mod status;
 mod trial;
@@ -55,6 +56,7 @@ pub use hooks::{Hook, HookEvent, HookResult};
 pub use oidc::Oidc;
 pub use pages::{AppPage, MAX_PAGES, PageStatus};
 pub use replicas::{ReplicaCounts, refuse_for_replicas};
+pub use schedules::{Schedule, ScheduleAction, ScheduleRun, ScheduleStatus};
 pub(crate) use slug::slug_claim;
 use slug::{allocate, claims};
 pub use status::{AppStatus, ImageUpdate, KeptData, ServiceStatus};
@@ -203,6 +205,10 @@ pub struct AppSpec {
     /// Commands that run around backups, restores and updates.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hooks: Vec<Hook>,
+    /// Up to 16 commands and restarts that run on a schedule.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
+    pub schedules: Vec<Schedule>,
     /// When new versions are installed. Updates are manual by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub updates: Option<Updates>,
@@ -390,6 +396,7 @@ pub fn validate(new: &App, old: Option<&App>) -> Vec<Problem> {
     let disk = spec.storage.as_deref().and_then(|disk| hearth_meta::name::check_dns_label(disk).err());
     problems.extend(disk.map(|message| Problem::new("spec.storage", message)));
     problems.extend(hooks::validate(&spec.hooks));
+    problems.extend(schedules::validate(spec));
     problems.extend(spec.updates.iter().flat_map(|updates| &updates.window).flat_map(UpdateWindow::check));
     problems.extend(check_values(&spec.values));
     problems.extend(grants::validate(&spec.permissions, old.map(|old| &old.spec.permissions)));

@@ -144,7 +144,7 @@ pub struct ContainerSpec {
     /// Less common runtime options.
     #[serde(default, skip_serializing_if = "RuntimeOptions::is_empty")]
     pub runtime_options: RuntimeOptions,
-    /// Devices that the container may use, as paths under `/dev`.
+    /// Devices that the container may use, as paths under `/dev` or as CDI names of NVIDIA GPUs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub devices: Vec<String>,
     /// Linux capabilities to keep; all others are dropped. Apps are limited to a short allowlist.

@@ -247,7 +247,7 @@ pub enum FolderAccess {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeviceGrant {
     /// Path of a serial, GPU, video, sound, USB or tunnel device, such as `/dev/dri` or
-    /// `/dev/serial/by-id/NAME`.
+    /// `/dev/serial/by-id/NAME`. For an NVIDIA GPU, its CDI name, such as `nvidia.com/gpu=0` or `nvidia.com/gpu=all`.
     pub path: String,
     /// Name of the service. Defaults to the services that list the device in the compose file, or else to the main
     /// service.

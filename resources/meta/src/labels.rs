@@ -74,6 +74,8 @@ pub const TRIAL_PREVIEW: &str = "hearth.dev/trial-preview";
 pub const NODE: &str = "hearth.dev/node";
 /// Label: name of the service in the App.
 pub const SERVICE: &str = "hearth.dev/service";
+/// Label on a temporary Container of an App: `Schedule` for a scheduled command, or `OneOff` for a user's command.
+pub const TASK: &str = "hearth.dev/task";
 /// Label on a Route and an MdnsName: name of the App's additional web UI. Objects for the main web UI don't have this
 /// label.
 pub const PAGE: &str = "hearth.dev/page";
@@ -172,6 +174,10 @@ pub const TRIAL_REQUESTED_AT: &str = "hearth.dev/trial-requested-at";
 pub const TRIAL_ACCEPTED: &str = "hearth.dev/trial-accepted";
 /// Annotation on an App: returns to an earlier Revision and its data. Any new value triggers it once.
 pub const ROLLBACK: &str = "hearth.dev/rollback";
+/// Annotation on an App: the runs of its schedules that users have requested.
+pub const REQUESTED_RUNS: &str = "hearth.dev/requested-runs";
+/// Annotation on an App: the one-off containers in which users are running commands.
+pub const ONE_OFF_CONTAINERS: &str = "hearth.dev/one-off-containers";
 /// Annotation on an App: a sequence number, and the program and the service of the last command that a user ran in the
 /// app.
 pub const LAST_COMMAND: &str = "hearth.dev/last-command";
@@ -207,7 +213,8 @@ pub fn is_user_request(annotation: &str) -> bool {
     [ACCEPTED, EXPORTING_UNTIL, PAUSED_UNTIL, PUT_BACK_AT, RECONCILE_REQUESTED_AT, RESTART_REQUESTED_AT]
         .contains(&annotation)
         || updates.contains(&annotation)
-        || [PULL_BUILDS, TRIAL_ACCEPTED, TRIAL_REQUESTED_AT].contains(&annotation)
+        || [ONE_OFF_CONTAINERS, PULL_BUILDS, REQUESTED_RUNS, TRIAL_ACCEPTED, TRIAL_REQUESTED_AT]
+            .contains(&annotation)
         || [DELETED_OBJECTS, FORMERLY_DECLARED, OVERRIDES].contains(&annotation)
         || [ACCEPT_DATA_CHANGE, IGNORE_KEPT_DATA, KEEP_SNAPSHOTS, LAST_COMMAND, LAST_EDIT, USE_KEPT_DATA]
             .contains(&annotation)

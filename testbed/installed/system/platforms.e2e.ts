@@ -88,6 +88,36 @@ test('the package is removed and purged without the docker command', LONG, ({ la
   }),
 );
 
+test('an NVIDIA GPU is attached through CDI once it is approved', LONG, ({ launchOptions }) =>
+  withBoxes(launchOptions, ['--platform', 'docker-28'], async (boxes) => {
+    const { server, deb } = boxes;
+    await server.install(deb);
+    await startApp(boxes);
+    const awaitReason = (reason: string) =>
+      eventually(async () => expect(await server.run('hearth get app/notes -o json')).toContain(reason));
+    await server.run(`hearth set app/notes 'permissions.devices=[{"path":"nvidia.com/gpu=0"}]'`);
+    await awaitReason('ApprovalRequired');
+    await server.run('hearth agent approve container/notes-web --yes');
+    await awaitReason('DeviceMissing');
+
+    // /dev/zero stands in for each card.
+    const gpu = (name: string) => ({
+      name,
+      containerEdits: { deviceNodes: [{ path: `/dev/nvidia${name}`, hostPath: '/dev/zero' }] },
+    });
+    const spec = { cdiVersion: '0.5.0', kind: 'nvidia.com/gpu', devices: [gpu('0'), gpu('1')] };
+    await server.run(`mkdir -p /etc/cdi; echo '${JSON.stringify(spec)}' >/etc/cdi/nvidia.json`);
+    const listGpus = () => server.run("hearth exec notes -- sh -c 'echo /dev/nvidia*' </dev/null");
+    await server.run('hearth reconcile container/notes-web');
+    await eventually(async () => expect(await listGpus()).toBe('/dev/nvidia0'));
+    await server.run('hearth wait app/notes');
+    expect(await server.run('hearth drift list')).not.toContain('notes');
+
+    await server.run("hearth set app/notes 'permissions.devices=[]' --wait");
+    expect(await listGpus()).toBe('/dev/nvidia*');
+  }),
+);
+
 test('a purge keeps the passwords that belong to the kept data', LONG, ({ launchOptions }) =>
   withBoxes(launchOptions, [], async (boxes) => {
     const { server, deb } = boxes;

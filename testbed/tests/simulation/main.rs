@@ -16,7 +16,7 @@
 //! - `statuses`: users act through the API, and everything that Hearth reports is compared with the machine.
 //! - `years`: five years without a user, in which every scheduled job succeeds or is reported.
 //! - `initial_states`, `restored_store`: the server starts with any combination of store and machine.
-//! - `mounted_files`, `replaced_resources`, `jobs`, `users`, `host_calls`: single guarantees. `budgets`, `overload`: the
+//! - `mounted_files`, `replaced_resources`, `jobs`, `app_schedules`, `users`, `host_calls`: single guarantees. `budgets`, `overload`: the
 //!   cost of changes.
 //! - `seeds`, `simulation`, `manifests`, `foreign`, `schedule`, `expectations`: parts that the tests share.
 //! - `shrink`, `case_steps`, `case_file`: reduce a random failure and save it as a case of `hearth test`.
@@ -34,6 +34,7 @@
 
 mod addresses;
 mod app_changes;
+mod app_schedules;
 mod availability;
 mod backups;
 mod budgets;

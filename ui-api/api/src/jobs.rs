@@ -14,6 +14,9 @@ pub struct ScheduledJob {
     /// The object that the job works on; absent for the server's own jobs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subject: Option<ObjectRef>,
+    /// For `AppSchedule`, the name of the app's schedule.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub schedule: Option<String>,
     pub state: JobState,
     /// When the job last succeeded. A date in the future is left out.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -47,6 +50,8 @@ pub enum JobKind {
     CertificateRenewal,
     /// Updates an app automatically.
     AppUpdate,
+    /// Runs a command or a restart from an app's `spec.schedules`.
+    AppSchedule,
     /// Installs Hearth and security updates on a machine, and restarts it if needed.
     SystemUpdate,
     /// Checks for a new Hearth version.
@@ -70,4 +75,11 @@ pub enum JobState {
     Failing,
     /// The job's machine did not respond.
     Unknown,
+}
+
+/// The run that fulfills a request. It may have been due or in progress already.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct RequestedRun {
+    /// The run has finished once `lastRun.number` in the schedule's status has reached this number.
+    pub number: i64,
 }

@@ -68,6 +68,7 @@ mod power;
 mod add_volume;
 mod reconcile;
 mod rollback;
+mod schedule;
 mod schema;
 mod search;
 mod set;
@@ -212,6 +213,7 @@ impl Command {
                     | Remote::Restart(_)
                     | Rollback(_)
                     | Remote::Scale(_)
+                    | Remote::Schedule(_)
                     | Set(_)
                     | Start(_)
                     | Stop(_)
@@ -238,6 +240,8 @@ enum Remote {
     Events(events::Events),
     Logs(logs::Logs),
     Exec(exec::Exec),
+    Run(exec::Run),
+    Schedule(schedule::ScheduleArgs),
     Tree(tree::Tree),
     Status(status::Status),
     Health(health::Health),
@@ -406,7 +410,9 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Delete(args) => delete::run(args, client, out).await,
         Remote::Events(args) => events::run(args, client, out).await,
         Remote::Logs(args) => logs::run(args, client, out).await,
-        Remote::Exec(args) => exec::run(args, client, out).await,
+        Remote::Exec(args) => exec::run(args.command, exec::Place::Service, client, out).await,
+        Remote::Run(args) => exec::run(args.command, exec::Place::OneOffContainer, client, out).await,
+        Remote::Schedule(args) => schedule::run(args, client, out).await,
         Remote::Status(args) => status::run(args, client, out).await,
         Remote::Health(args) => health::run(args, client, out).await,
         Remote::Domain(args) => domain::run(args, client, out).await,

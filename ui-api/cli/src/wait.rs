@@ -41,6 +41,11 @@ pub(super) enum Goal {
     Checked(String),
     /// The end of the update or rollback that these requests start. Not a value of `--for`.
     Updated(Requests),
+    /// The end of this run of a schedule. Not a value of `--for`.
+    Ran {
+        schedule: String,
+        number: i64,
+    },
 }
 
 /// Why the wait for an object ended.
@@ -82,6 +87,18 @@ impl Goal {
             Self::Checked(request) => {
                 let checked = status_of(object).update_check.and_then(|check| check.requested_at);
                 return (checked.as_ref() == Some(request)).then_some(WaitResult::Reached);
+            }
+            Self::Ran { schedule, number } => {
+                let status = status_of(object).schedules.into_iter().find(|it| it.name == *schedule);
+                let is_running = status.as_ref().is_some_and(|it| it.container.is_some());
+                if status.and_then(|it| it.last_run).is_some_and(|run| run.number >= *number) {
+                    return Some(WaitResult::Reached);
+                }
+                let stuck = [Summary::Failed, Summary::NeedsYou, Summary::Paused];
+                return object
+                    .current_summary()
+                    .filter(|it| !is_running && stuck.contains(it))
+                    .map(WaitResult::Unhealthy);
             }
             Self::Updated(requests) => return follow::evaluate(requests, object),
             // A request changes no generation, so the summary may be from before it.

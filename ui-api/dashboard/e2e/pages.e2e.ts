@@ -38,6 +38,7 @@ const PAGES = {
   '/apps/household/paperless/status': containing(defined(t.reasons.CrashLoopBackOff?.state)),
   '/apps/household/paperless/logs': containing(defined(t.reasons.CrashLoopBackOff?.state)),
   '/apps/household/paperless/files': containing(defined(t.reasons.CrashLoopBackOff?.state)),
+  '/apps/household/paperless/schedules': containing(defined(t.reasons.CrashLoopBackOff?.state)),
   '/apps/household/paperless/terminal': containing(defined(t.reasons.CrashLoopBackOff?.state)),
   '/apps/household/jellyfin/usage': containing(t.app.states.ready.sentence),
   '/apps/household/jellyfin/updates': containing(t.app.states.ready.sentence),

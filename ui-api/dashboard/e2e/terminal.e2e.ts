@@ -29,8 +29,20 @@ test('a terminal runs commands, follows the window, and is in the history', asyn
   await expect(page.getByText(t.details.changes.requests['hearth.dev/last-command'])).toBeVisible();
 });
 
-test('a part that does not run says so', async ({ page }) => {
-  await page.goto('/apps/household/adguard/terminal');
+test('a stopped app gets a one-off container', async ({ ownHome }) => {
+  const { page, server } = await ownHome();
+  await server.apply(webApp('diary'));
+  await page.goto('/apps/household/diary/terminal');
+  await expect(page.getByRole('heading', { level: 1 })).toContainText(t.app.states.ready.sentence);
+  await page.getByRole('button', { name: t.home.moreFor('Diary') }).click();
+  await page.getByRole('menuitem', { name: t.app.menu.stop }).click();
+  await expect(page.getByText(t.details.stoppedHint)).toBeVisible();
+  const oneOff = page.getByRole('checkbox', { name: t.details.terminal.oneOff });
+  await expect(oneOff).toBeChecked();
+  await oneOff.uncheck();
   await page.getByRole('button', { name: t.details.terminal.open }).click();
   await expect(page.getByRole('alert')).toContainText('is not running');
+  await oneOff.check();
+  await page.getByRole('button', { name: t.details.terminal.open }).click();
+  await expect(page.locator('.xterm-rows')).toContainText('$');
 });

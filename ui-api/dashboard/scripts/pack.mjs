@@ -48,7 +48,7 @@ const all = readdirSync(dist, { recursive: true, withFileTypes: true }).filter((
 const paths = all.map((entry) => `${entry.parentPath}/${entry.name}`).filter((path) => !path.endsWith('.gz'));
 const isManual = (path) => path.includes('/dist/manual/');
 const totalSize = (files) => files.reduce((total, path) => total + statSync(path).size, 0) / 1024;
-results.push(['dashboard, uncompressed', totalSize(paths.filter((path) => !isManual(path))), 4100]);
+results.push(['dashboard, uncompressed', totalSize(paths.filter((path) => !isManual(path))), 4200]);
 results.push(['manual, uncompressed', totalSize(paths.filter(isManual)), 3700]);
 
 let failed = false;

@@ -6,7 +6,16 @@ import { isMember } from './api/role';
 
 type Name = Pick<Metadata, 'name' | 'namespace'>;
 export type AppTab =
-  'overview' | 'status' | 'logs' | 'terminal' | 'files' | 'usage' | 'updates' | 'changes' | 'configuration';
+  | 'overview'
+  | 'status'
+  | 'logs'
+  | 'terminal'
+  | 'schedules'
+  | 'files'
+  | 'usage'
+  | 'updates'
+  | 'changes'
+  | 'configuration';
 
 const encode = encodeURIComponent;
 

@@ -43,6 +43,10 @@ const appPages = app.addChildren([
     lazy(() => import('./kinds/app/usage-tab')),
   ),
   tab('updates', UpdatesTab),
+  tab(
+    'schedules',
+    lazy(() => import('./kinds/app/schedules/tab')),
+  ),
   tab('changes', ChangesTab),
   tab(
     'configuration',

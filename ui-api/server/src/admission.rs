@@ -27,8 +27,8 @@ const COMPOSE_VALIDATION: SlowValidation =
     SlowValidation { input: compose_input, validate: validate_compose };
 
 /// The fields of the spec that decide whether its compose file may run.
-const COMPOSE_FIELDS: [&str; 8] =
-    ["compose", "files", "mainPort", "mainService", "oidc", "pages", "permissions", "values"];
+const COMPOSE_FIELDS: [&str; 9] =
+    ["compose", "files", "mainPort", "mainService", "oidc", "pages", "permissions", "schedules", "values"];
 /// Further ones with `node: Any`. A database replaces the service of its name, which may have a data directory.
 const REPLICA_FIELDS: [&str; 3] = ["databases", "node", "replicas"];
 

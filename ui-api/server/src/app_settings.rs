@@ -4,7 +4,7 @@ use hearth_controllers::apps::app::AppSettings;
 use hearth_linux::system::host::{TIME_ZONES, time_zone};
 use k8s_openapi::jiff::tz::TimeZone;
 
-use crate::config::Config;
+use crate::config::{Config, ScheduleZone};
 
 /// A simulated machine has the same name and time zone everywhere.
 pub fn load(config: &Config) -> AppSettings {
@@ -13,6 +13,11 @@ pub fn load(config: &Config) -> AppSettings {
     AppSettings {
         machine_name: name.unwrap_or(defaults.machine_name),
         zone_file: zone.as_deref().and_then(load_zone_file).map(Into::into),
+        schedule_zone: match &config.schedule_zone {
+            ScheduleZone::Machine => Some(zone.as_deref().map_or(TimeZone::UTC, load_zone)),
+            ScheduleZone::Fixed(zone) => Some(zone.clone()),
+            ScheduleZone::None => None,
+        },
         time_zone: zone.unwrap_or(defaults.time_zone),
         http_port: config.edge_http_port,
         https_port: config.edge_https_port,

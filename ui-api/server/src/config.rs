@@ -51,6 +51,7 @@ pub struct Config {
     pub profile: Profile,
     /// Whether the machine is simulated.
     pub fake: bool,
+    pub schedule_zone: ScheduleZone,
     /// The manifests folder.
     pub manifests: Option<PathBuf>,
     /// The filter for log lines.
@@ -75,6 +76,15 @@ struct FileSettings {
     fake: Option<bool>,
     manifests: Option<PathBuf>,
     log: Option<String>,
+}
+
+/// The time zone of the apps' schedules. It is no setting; only simulations change it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ScheduleZone {
+    Machine,
+    Fixed(hearth_meta::local_time::TimeZone),
+    /// Schedules run only on request, so that a simulation settles.
+    None,
 }
 
 impl Config {
@@ -137,6 +147,7 @@ impl Config {
             name_prefix,
             profile: profile.unwrap_or_default(),
             fake: options.fake.or(file.fake).unwrap_or(false),
+            schedule_zone: ScheduleZone::Machine,
             manifests: options.manifests.or(file.manifests),
             log: options.log.or(file.log).unwrap_or_else(|| "info".into()),
         })
@@ -158,6 +169,7 @@ impl Config {
             name_prefix: "hearth".into(),
             profile: Profile::Appliance,
             fake: true,
+            schedule_zone: ScheduleZone::Machine,
             manifests: None,
             log: "warn".into(),
         }

@@ -1,6 +1,6 @@
 //! The list of scheduled jobs, and the check that none of them is overdue.
 //!
-//! Each job keeps its own scheduler. `maintenance` and `updates` describe the jobs from what those schedulers report,
+//! Each job keeps its own scheduler. `maintenance`, `schedules` and `updates` describe the jobs from what those schedulers report,
 //! `overdue` judges all of them by the same rules, and `checks` turns the verdicts into health checks.
 
 use std::collections::BTreeSet;
@@ -17,17 +17,21 @@ use crate::machine::MachineAccess;
 mod checks;
 mod maintenance;
 mod overdue;
+mod schedules;
 #[cfg(test)]
 mod tests;
 mod updates;
 
-pub(crate) use checks::{APP_UPDATE, SYSTEM_UPDATE, is_about_storage};
+pub(crate) use checks::{APP_SCHEDULE, APP_UPDATE, SYSTEM_UPDATE, is_about_storage};
+pub(crate) use maintenance::is_paused;
 use overdue::Verdict;
 
 /// A job as its scheduler reports it.
 struct Job {
     kind: JobKind,
     subject: Option<ObjectRef>,
+    /// The name of the app's schedule.
+    name: Option<String>,
     /// Never `Overdue`, which only [`overdue::assess`] decides.
     state: JobState,
     last_success: Option<Timestamp>,
@@ -66,6 +70,7 @@ impl Job {
         Self {
             kind,
             subject,
+            name: None,
             state: JobState::Scheduled,
             last_success: None,
             next_run: None,
@@ -78,9 +83,10 @@ impl Job {
 
     /// The name of its record.
     fn key(&self) -> String {
-        match &self.subject {
-            Some(subject) => format!("{:?} {subject}", self.kind),
-            None => format!("{:?}", self.kind),
+        match (&self.subject, &self.name) {
+            (Some(subject), Some(name)) => format!("{:?} {subject} {name}", self.kind),
+            (Some(subject), None) => format!("{:?} {subject}", self.kind),
+            (None, _) => format!("{:?}", self.kind),
         }
     }
 }
@@ -119,6 +125,7 @@ pub(crate) fn list_catching_up(store: &Store, machine: &MachineAccess) -> BTreeS
 async fn assess_all(store: &Store, machine: &MachineAccess) -> Vec<(Job, Verdict)> {
     let mut jobs = updates::list_machine_jobs(store, machine).await;
     jobs.extend(updates::list_app_jobs(store));
+    jobs.extend(schedules::list_jobs(store));
     jobs.extend(maintenance::list_jobs(store));
     jobs.sort_by_key(|job| (job.kind, job.subject.clone()));
     machine.job_log.with_records(store, |records| {

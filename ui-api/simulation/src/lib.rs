@@ -36,7 +36,7 @@ use hearth_kinds::Settings;
 use hearth_meta::Timestamp;
 use hearth_meta::node::MAIN;
 use hearth_server::admission;
-use hearth_server::config::Config;
+use hearth_server::config::{Config, ScheduleZone};
 use hearth_server::start::simulated::{Outbox, start_observers};
 use hearth_server::start::wiring;
 use hearth_server::store::create_namespaces;
@@ -165,7 +165,11 @@ impl Simulation {
     ) -> Result<Self, SimulationError> {
         machine.set_latency(Latency::NONE);
         let folder = temp_folder().map_err(SimulationError::setup)?;
-        let config = Config { name_prefix: PREFIX.to_owned(), ..Config::for_fake_machine(folder.path()) };
+        let config = Config {
+            name_prefix: PREFIX.to_owned(),
+            schedule_zone: ScheduleZone::None,
+            ..Config::for_fake_machine(folder.path())
+        };
         Ok(Self {
             seed,
             clock,

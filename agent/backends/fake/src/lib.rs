@@ -16,7 +16,7 @@
 //! | Command | Behaviour |
 //! |---|---|
 //! | `true`, `false`, `exit N` | exits at once with 0, 1 or `N` |
-//! | `serve` | keeps running, whatever its restart policy |
+//! | `serve`, `sleep N` | keeps running, whatever its restart policy |
 //! | `listen ADDRESS:PORT` | keeps running, and Hearth's port check passes only for that port |
 //! | `sh FILE` | prints and exits if that file in a data directory has the line `echo TEXT; exit N` |
 //! | `stubborn` | keeps running and ignores the stop signal |

@@ -69,7 +69,16 @@ struct HostConfig {
     cap_drop: Option<Vec<String>>,
     security_opt: Option<Vec<String>>,
     devices: Option<Vec<Device>>,
+    device_requests: Option<Vec<DeviceRequest>>,
     device_cgroup_rules: Option<Vec<String>>,
+}
+
+#[derive(Deserialize)]
+struct DeviceRequest {
+    #[serde(rename = "Driver")]
+    driver: String,
+    #[serde(rename = "DeviceIDs")]
+    names: Option<Vec<String>>,
 }
 
 #[derive(Deserialize)]
@@ -165,6 +174,11 @@ impl ExistingContainer {
             && host.ipc_mode != "host"
             && host.cap_drop.iter().flatten().any(|name| name.eq_ignore_ascii_case("ALL"))
             && host.security_opt.iter().flatten().all(|option| !option.contains("unconfined"))
+            && host
+                .device_requests
+                .iter()
+                .flatten()
+                .all(|request| request.driver == super::limits::CDI_DRIVER)
             && host.device_cgroup_rules.as_ref().is_none_or(Vec::is_empty)
     }
 
@@ -191,7 +205,12 @@ impl ExistingContainer {
             image: &self.image,
             networks: connected.map(|(name, _)| name.as_str()).chain(mode).collect(),
             capabilities: host.cap_add.as_deref().unwrap_or_default(),
-            devices: host.devices.iter().flatten().map(|device| device.path_on_host.as_str()).collect(),
+            devices: (host.devices.iter().flatten().map(|device| &device.path_on_host))
+                .chain(
+                    host.device_requests.iter().flatten().flat_map(|request| request.names.iter().flatten()),
+                )
+                .map(String::as_str)
+                .collect(),
             binds: self.binds(),
         }
     }

@@ -11,10 +11,13 @@ use std::path::{Component, Path, PathBuf};
 use hearth_meta::{APP_CAPABILITIES, DeviceClass, GRANTABLE_CAPABILITIES, canonical_capability};
 
 use crate::Rule::Forbidden;
-use crate::container_body::{Access, ContainerBody, Device, Mount, PortBinding, TEMPORARY_LABEL};
+use crate::container_body::{
+    Access, ContainerBody, Device, DeviceRequest, Mount, PortBinding, TEMPORARY_LABEL,
+};
 use crate::{GateError, Settings};
 
 pub(super) const NO_NEW_PRIVILEGES: &str = "no-new-privileges:true";
+pub(super) const CDI_DRIVER: &str = "cdi";
 /// Other drivers connect to sockets of the host as root, and larger logs fill its disk.
 const LOG_DRIVER: &str = "json-file";
 const LOG_OPTIONS: [(&str, &str); 2] = [("max-file", "3"), ("max-size", "10m")];
@@ -26,7 +29,15 @@ pub(super) fn check_body(body: &ContainerBody, settings: &Settings) -> Result<()
     let host = &body.host_config;
     let log_options = host.log_config.config.iter().map(|(name, value)| (name.as_str(), value.as_str()));
     let is_in_place = |device: &Device| {
-        device.path_in_container == device.path_on_host && device.cgroup_permissions == "rwm"
+        device.path_in_container == device.path_on_host
+            && device.cgroup_permissions == "rwm"
+            && !DeviceClass::is_cdi_name(&device.path_on_host)
+    };
+    // Without names, a request selects all devices of its driver.
+    let is_gpu = |request: &DeviceRequest| {
+        request.driver == CDI_DRIVER
+            && !request.names.is_empty()
+            && request.names.iter().all(|it| DeviceClass::is_cdi_name(it))
     };
     let is_free = |binding: &PortBinding| {
         binding.host_port.parse().is_ok_and(|port: u16| port != 0 && !settings.reserved_ports.contains(&port))
@@ -43,6 +54,10 @@ pub(super) fn check_body(body: &ContainerBody, settings: &Settings) -> Result<()
             "HostConfig.LogConfig: is fixed",
         ),
         (host.devices.iter().all(is_in_place), "HostConfig.Devices: must keep their paths"),
+        (
+            host.device_requests.iter().flatten().all(is_gpu),
+            "HostConfig.DeviceRequests: must name NVIDIA GPUs in CDI",
+        ),
         (
             host.port_bindings.values().flatten().all(is_free),
             "HostConfig.PortBindings: choose another host port",

@@ -15,6 +15,7 @@ pub(crate) const UNSUPPORTED: &str = r#"
     HostConfig.UTSMode "host" | HostConfig.UsernsMode "host" | HostConfig.CgroupnsMode "host"
     HostConfig.Cgroup "container:x" | HostConfig.CgroupParent "/" | HostConfig.Runtime "x" | HostConfig.Isolation "x"
     HostConfig.DeviceCgroupRules ["a *:* rwm"] | HostConfig.DeviceRequests [{"Count":-1}]
+    HostConfig.DeviceRequests [{"Driver":"cdi","DeviceIDs":["nvidia.com/gpu=0"],"Capabilities":[["gpu"]]}]
     HostConfig.MaskedPaths [] | HostConfig.ReadonlyPaths [] | HostConfig.Capabilities ["CAP_SYS_ADMIN"]
     HostConfig.Sysctls {"kernel.core_pattern":"|/x"} | HostConfig.Annotations {"org.systemd.property.ExecStop":"x"}
     HostConfig.OomScoreAdj -1000 | HostConfig.OomKillDisable true | HostConfig.StorageOpt {"size":"1T"}
@@ -42,6 +43,11 @@ pub(crate) const FORBIDDEN: &str = r#"
     HostConfig.Devices.0 {"PathOnHost":"/dev","PathInContainer":"/dev","CgroupPermissions":"rwm"}
     HostConfig.Devices.0 {"PathOnHost":"/dev/dri/../mem","PathInContainer":"/dev/dri/../mem","CgroupPermissions":"rwm"}
     HostConfig.Devices.0.PathInContainer "/dev/null"
+    HostConfig.Devices.0 {"PathOnHost":"nvidia.com/gpu=0","PathInContainer":"nvidia.com/gpu=0","CgroupPermissions":"rwm"}
+    HostConfig.DeviceRequests [{"Driver":"nvidia","DeviceIDs":["nvidia.com/gpu=0"]}]
+    HostConfig.DeviceRequests [{"Driver":"cdi","DeviceIDs":["example.com/disk=sda"]}]
+    HostConfig.DeviceRequests [{"Driver":"cdi","DeviceIDs":["/dev/net/tun"]}]
+    HostConfig.DeviceRequests [{"Driver":"cdi","DeviceIDs":[]}]
     HostConfig.Mounts.0.Source "/" | HostConfig.Mounts.0.Source "/var/run/docker.sock" | HostConfig.Mounts.0.Source "data"
     HostConfig.Mounts.0.Source "$ROOT" | HostConfig.Mounts.0.Source "$ROOT/" | HostConfig.Mounts.0.Source "$ROOT/.."
     HostConfig.Mounts.0.Source "$ROOT-sibling" | HostConfig.Mounts.0.Source "$ROOT/link/../data"
@@ -56,6 +62,7 @@ pub(crate) const FORBIDDEN: &str = r#"
 "#;
 
 pub(crate) const UNDECLARED: &str = r#"
+    HostConfig.DeviceRequests [{"Driver":"cdi","DeviceIDs":["nvidia.com/gpu=all"]}]
     HostConfig.NetworkMode "host" | HostConfig.NetworkMode "own_other" | HostConfig.CapAdd ["NET_ADMIN"]
     NetworkingConfig.EndpointsConfig.host {"Aliases":[]} | NetworkingConfig.EndpointsConfig.own_net.Aliases ["db"]
     NetworkingConfig.EndpointsConfig.own_net.IPAMConfig.IPv4Address "10.89.4.3"

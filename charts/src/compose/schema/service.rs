@@ -109,7 +109,12 @@ const FIELDS: &[Field] = &[
         Rejected("apps can only reach their own containers; remove it"),
     ),
     field("extra_hosts", HOSTS, Decode::Hosts, Checked),
-    field("gpus", GPUS, Decode::SectionList(&GPU), Rejected("list graphics cards under `devices` instead")),
+    field(
+        "gpus",
+        GPUS,
+        Decode::SectionList(&GPU),
+        Rejected("remove it, and grant the app the device nvidia.com/gpu=all or /dev/dri"),
+    ),
     field("group_add", TEXT_OR_NUMBER_SET, Decode::Texts, Checked),
     field("healthcheck", Shape::Section(&HEALTH), Decode::Section(&HEALTH), Allowed),
     field("hostname", TEXT, Decode::Text, Allowed),

@@ -395,7 +395,7 @@ const RESERVATIONS: Section = section(&[
         "devices",
         Shape::List(&ListShape { item: Shape::Section(&DEVICE_REQUEST), unique: false }),
         Decode::SectionList(&DEVICE_REQUEST),
-        Rejected("list graphics cards under `devices` instead"),
+        Rejected("remove it, and grant the app the device nvidia.com/gpu=all or /dev/dri"),
     ),
     field("generic_resources", GENERIC, Decode::SectionList(&GENERIC_RESOURCE), Ignored(UNRESERVED)),
     field("memory", TEXT, Decode::Bytes, Ignored(UNRESERVED)),

@@ -42,6 +42,7 @@ impl ServiceConverter<'_, '_> {
             }
             Some(DeviceClass::Tunnel) => (Need::Required, "Creates a VPN connection"),
             Some(DeviceClass::Graphics) => (Need::Recommended, "Runs faster with the GPU"),
+            Some(DeviceClass::Nvidia) => (Need::Recommended, "Runs faster with an NVIDIA GPU"),
             Some(DeviceClass::Accelerator) => {
                 (Need::Recommended, "Runs faster with a machine learning accelerator")
             }
@@ -192,17 +193,37 @@ impl ServiceConverter<'_, '_> {
         }
     }
 
-    pub(super) fn drop_nvidia(&mut self) {
-        if items_of(self.node, "devices")
-            .iter()
-            .any(|device| text_of(device, "source").starts_with("/dev/dri"))
-        {
-            self.leave_out(text!(UsesDriInstead, "the app uses /dev/dri instead of an NVIDIA GPU"));
-        } else {
-            self.warn(text!(
-                ExpectsNvidia,
-                "Hearth does not support NVIDIA GPUs, so features that need one will not work"
-            ));
+    /// Converts the entries of `gpus` or `deploy.resources.reservations.devices`.
+    pub(super) fn request_gpus(&mut self, requests: &[Node]) {
+        for request in requests {
+            let driver = text_of(request, "driver");
+            if !["", "nvidia", "cdi"].contains(&driver) {
+                self.warn(text!(
+                    DeviceNotGrantable,
+                    "apps cannot be given access to the device `{path}`",
+                    path = driver
+                ));
+                continue;
+            }
+            let mut names = request.get("device_ids").map(render::texts_of).unwrap_or_default();
+            if names.is_empty() {
+                let count = request
+                    .get("count")
+                    .map(crate::compose::merge::as_printed)
+                    .unwrap_or_default()
+                    .parse::<usize>();
+                names = match count {
+                    Ok(count) => (0..count.min(MAX_DEVICES)).map(|index| index.to_string()).collect(),
+                    Err(_) => vec!["all".to_owned()],
+                };
+            }
+            for name in names.iter().take(MAX_DEVICES) {
+                if driver == "cdi" { self.request_device(name, "") } else { self.request_gpu(name) }
+            }
         }
+    }
+
+    pub(super) fn request_gpu(&mut self, name: &str) {
+        self.request_device(&format!("{}{name}", DeviceClass::NVIDIA_PREFIX), "");
     }
 }

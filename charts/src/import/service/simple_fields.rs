@@ -54,7 +54,9 @@ impl ServiceConverter<'_, '_> {
                 "the host's resource limits are used instead; add this setting back if the app needs higher \
                  limits"
             )),
-            ("gpus", _) | ("runtime", "nvidia") => self.drop_nvidia(),
+            ("gpus", _) => self.request_gpus(field.as_list().unwrap_or_default()),
+            ("runtime", "nvidia") if self.names_gpus() => {}
+            ("runtime", "nvidia") => self.request_gpu("all"),
             ("scale", _) => self.leave_out(text!(OneContainerEach, "each service runs as one container")),
             ("build", _) => self.reject_as(
                 UnsupportedReason::NeedsBuild,
@@ -83,19 +85,18 @@ impl ServiceConverter<'_, '_> {
         self.keep(Node::map(variables, field.location));
     }
 
+    fn names_gpus(&self) -> bool {
+        self.node.get("gpus").is_some()
+            || self.node.get("deploy").is_some_and(|it| !reserved_devices(it).is_empty())
+    }
+
     /// Keeps limits, and the policy of a service that runs once.
     pub(super) fn deploy(&mut self, field: &Node) {
         if field.get("restart_policy").is_some_and(|policy| text_of(policy, "condition") == "none") {
             self.out.insert("restart".to_owned(), render::text("no"));
         }
         let resources = field.get("resources").unwrap_or(field);
-        if resources
-            .get("reservations")
-            .and_then(|all| all.get("devices"))
-            .is_some_and(|all| !all.is_empty_value())
-        {
-            self.drop_nvidia();
-        }
+        self.request_gpus(reserved_devices(field));
         for (key, own) in [("cpus", "cpus"), ("memory", "mem_limit"), ("pids", "pids_limit")] {
             let limit = entries_of(resources, "limits").find(|(name, _)| *name == key);
             self.out.extend(limit.map(|(_, limit)| (own.to_owned(), limit.clone())));
@@ -168,4 +169,10 @@ impl ServiceConverter<'_, '_> {
             self.keep(Node::map(map.collect(), location));
         }
     }
+}
+
+fn reserved_devices(deploy: &Node) -> &[Node] {
+    let devices =
+        ["resources", "reservations", "devices"].into_iter().try_fold(deploy, |node, key| node.get(key));
+    devices.and_then(Node::as_list).unwrap_or_default()
 }

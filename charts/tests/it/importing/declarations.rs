@@ -209,3 +209,23 @@ fn downloader_stays_behind_its_vpn() {
     let report = imported("services: {a: {image: a, network_mode: 'container:vpn'}}", &[]).report;
     assert!(report.rejected[0].reason.contains("add the service of that container"), "{report:#?}");
 }
+
+#[test]
+fn nvidia_settings_become_requests_for_cdi_devices() {
+    let reserve = |fields: &str| {
+        format!("deploy: {{resources: {{reservations: {{devices: [{{capabilities: [gpu], {fields}}}]}}}}}}")
+    };
+    for (fields, expected) in [
+        ("gpus: all".to_owned(), "all"),
+        ("runtime: nvidia".to_owned(), "all"),
+        ("devices: [nvidia.com/gpu=1]".to_owned(), "1"),
+        (reserve("driver: nvidia, count: 2"), "0 1"),
+        (format!("runtime: nvidia, {}", reserve("device_ids: ['3']")), "3"),
+        (reserve("driver: cdi, device_ids: [nvidia.com/gpu=all]"), "all"),
+    ] {
+        let (spec, _) = super::app(&format!("services: {{a: {{image: a, ports: [80], {fields}}}}}"), &[]);
+        let names =
+            spec.permissions.devices.iter().map(|it| it.path.strip_prefix("nvidia.com/gpu=").unwrap());
+        assert_eq!(Vec::from_iter(names).join(" "), expected, "{fields}");
+    }
+}

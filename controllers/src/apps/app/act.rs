@@ -12,7 +12,7 @@ use hearth_backends::volumes::ListedDataDir;
 use hearth_engine::controller::{Desired, StepContext, StepError, Unavailable};
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
-use hearth_kinds::{App, AppSpec};
+use hearth_kinds::{App, AppSpec, Container};
 use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, OWNER_UID, RESTART_REQUESTED_AT};
 use hearth_meta::{Reason, Text, text};
 
@@ -47,8 +47,15 @@ impl AppController {
                 self.mark_unlisted_files(journal, desired).await?;
                 Box::pin(self.save_journal(journal, desired)).await
             }
-            AppStep::RecordHook(journal) | AppStep::RecordRepair(journal) => {
-                Box::pin(self.save_journal(journal, desired)).await
+            AppStep::RecordHook(journal)
+            | AppStep::RecordRepair(journal)
+            | AppStep::RecordSchedules(journal) => Box::pin(self.save_journal(journal, desired)).await,
+            AppStep::RecordRun { journal, schedule, job } => {
+                let job =
+                    job.as_ref().and_then(|name| self.store.find::<Container>(desired.namespace(), name));
+                let mut journal = journal.clone();
+                Box::pin(self.save_schedule_log(&mut journal, schedule, job.as_deref())).await;
+                Box::pin(self.save_journal(&journal, desired)).await
             }
             AppStep::StartTrial(copy) => Box::pin(self.start_trial(copy, desired)).await,
             AppStep::StopTrialCopy { name } => self.stop_trial_copy(name, desired).await,
@@ -59,7 +66,12 @@ impl AppController {
             AppStep::Refuse(_) | AppStep::ChangeData(_) | AppStep::Defer(_) => Ok(()),
             AppStep::RecordDeletion => self.record_deletion(desired).await,
             AppStep::Rename { local_name } => self.rename(desired, local_name.clone()).await,
-            AppStep::RequestRestart { .. } => self.request_restart(desired).await,
+            AppStep::RequestRestart { .. } => {
+                self.request_restart(desired, format!("{AUTOMATIC_REQUEST_PREFIX}{:.0}", desired.now)).await
+            }
+            AppStep::RequestScheduledRestart { request, .. } => {
+                self.request_restart(desired, request.clone()).await
+            }
             AppStep::RemoveFiles => self.remove_files(desired).await,
             AppStep::Apply(children) | AppStep::Stop(children, _) => {
                 // All are tried, even if one is rejected; the first error is reported.
@@ -163,10 +175,9 @@ impl AppController {
     }
 
     /// Sets the restart annotation, unless a user has requested a restart since the plan was made.
-    async fn request_restart(&self, desired: &Desired<App>) -> Result<(), StepError> {
+    async fn request_restart(&self, desired: &Desired<App>, request: String) -> Result<(), StepError> {
         let annotations = desired.object.metadata.annotations.as_ref();
         let previous_request = annotations.and_then(|all| all.get(RESTART_REQUESTED_AT)).cloned();
-        let request = format!("{AUTOMATIC_REQUEST_PREFIX}{:.0}", desired.now);
         let change = move |stored: &Object| {
             let mut new = stored.clone();
             if stored.annotation(RESTART_REQUESTED_AT) == previous_request.as_deref() {

@@ -122,6 +122,7 @@ fn waiting_page(rendering: &Rendering<'_>, children: &Children) -> Splash {
         matches!(child.summary(), Some(Summary::Failed | Summary::NeedsYou))
             && !["Route", "Snapshot"].contains(&child.object.kind.as_str())
             && !child.object.is_terminating()
+            && !child.is_task()
     });
     match rendering.app().spec.state {
         Power::Stopped => Splash::Stopped,

@@ -29,7 +29,7 @@ pub fn validate_inline_compose(app: &App) -> Vec<Problem> {
         _ => Problem::new("spec.compose", problem.to_text()),
     };
     match admit_app(app, &inline_files(compose, &app.spec.files), &AppSettings::default()) {
-        Ok(_) => Vec::new(),
+        Ok(admitted) => super::schedules::check(&app.spec, &admitted),
         // Problems with fields of the App itself already name them.
         Err(problems) => problems
             .into_iter()

@@ -17,6 +17,7 @@ use hearth_meta::labels::{FIREWALL, NODE, OPTIONAL_DEVICES};
 use hearth_meta::{CommonStatus, HasCommonStatus, Reason, Resource, Summary};
 
 use super::render::Rendering;
+use super::tasks::Task;
 use crate::support::typed::ResourceExt;
 
 /// The children, including those that are being deleted.
@@ -46,6 +47,11 @@ pub(super) struct Child {
 impl Child {
     pub(super) fn summary(&self) -> Option<Summary> {
         self.status.as_ref()?.summary
+    }
+
+    /// Whether it is a scheduled command or a one-off container, which says nothing about the app's state.
+    pub(super) fn is_task(&self) -> bool {
+        Task::of(&self.object.metadata).is_some()
     }
 }
 
@@ -127,6 +133,7 @@ impl Children {
         let is_exposed = |child: &Child| child.object.status_of::<Route>().is_some_and(|it| it.exposed);
         let is_unready = |child: &&Child| match child.object.kind.as_str() {
             "Revision" | "Snapshot" | "Exposure" => false,
+            _ if child.is_task() => false,
             // The app runs without the images of other versions.
             "Image" if child.object.is_terminating() || !rendering.contains(&child.object) => false,
             _ if child.object.is_terminating() => rendering.contains(&child.object),
@@ -174,6 +181,7 @@ impl Children {
 
     fn is_in_progress(&self, child: &Child, visited: &mut BTreeSet<String>) -> bool {
         match child.summary() {
+            _ if child.is_task() => false,
             None | Some(Summary::Progressing) => true,
             Some(Summary::Waiting) => {
                 child.status.iter().flat_map(|status| &status.blocked_by).any(|blocker| {

@@ -20,6 +20,7 @@ use super::databases::{self, Unsaved};
 use super::observe::AppObservation;
 use super::step::{AppStep, delete};
 use super::stop::stop_container;
+use super::tasks::Task;
 use super::teardown::has_dependents;
 use super::{requests, restart, update};
 use crate::hold::{Holder, Need, Request};
@@ -78,9 +79,14 @@ pub(super) fn apps_of_run(run: &Object, store: &Store) -> Vec<Key> {
 
 /// Returns the holder once the app may be stopped for it. A backup waits for running jobs, which may be migrations.
 pub(super) fn active(observed: &AppObservation) -> Option<&Holder> {
-    let is_running_job =
-        |it: &Container| it.spec.r#type == ContainerType::Job && is_running(it) && !databases::is_save(it);
-    let has_running_job = || observed.children.containers.iter().any(|container| is_running_job(container));
+    let is_running_job = |it: &Container| {
+        it.spec.r#type == ContainerType::Job
+            && is_running(it)
+            && !databases::is_save(it)
+            && Task::of(&it.metadata).is_none()
+    };
+    let has_running_job =
+        || observed.awaited_job.is_some() || observed.children.containers.iter().any(|it| is_running_job(it));
     let holder = observed.holder.as_ref()?;
     (is_restore(holder) || !has_running_job()).then_some(holder)
 }

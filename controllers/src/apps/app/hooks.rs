@@ -105,9 +105,17 @@ fn is_starting(child: &Child) -> bool {
     matches!(child.summary(), None | Some(Summary::Progressing))
 }
 
-/// Derives the hook's job from its service, without anything that only one container can have or that needs an
-/// approval.
 pub(super) fn job_spec(service: &Container, hook: &Hook, occasion: &str) -> ContainerSpec {
+    derive_job(service, &hook.command, hook.user.as_ref(), occasion)
+}
+
+/// Derives a job from a service, without anything that only one container can have or that needs an approval.
+pub(super) fn derive_job(
+    service: &Container,
+    command: &[String],
+    user: Option<&String>,
+    occasion: &str,
+) -> ContainerSpec {
     let service = service.spec.clone();
     // This variable gives each occasion a different spec, so the job runs again.
     let occasion_variable =
@@ -115,10 +123,10 @@ pub(super) fn job_spec(service: &Container, hook: &Hook, occasion: &str) -> Cont
     let link = |link: NetworkLink| NetworkLink { aliases: Vec::new(), address: None, ..link };
     ContainerSpec {
         image: service.image,
-        entrypoint: Some(hook.command[..1].to_vec()),
-        command: Some(hook.command[1..].to_vec()),
+        entrypoint: Some(command.iter().take(1).cloned().collect()),
+        command: Some(command.iter().skip(1).cloned().collect()),
         working_dir: service.working_dir,
-        user: hook.user.clone().or(service.user),
+        user: user.cloned().or(service.user),
         env: service.env.into_iter().chain([occasion_variable]).collect(),
         mounts: service.mounts,
         folders: service.folders,
@@ -142,8 +150,14 @@ pub(super) fn job_spec(service: &Container, hook: &Hook, occasion: &str) -> Cont
 
 /// Whether the hook's job for this occasion exists.
 pub(crate) fn has_job(store: &Store, app: &App, occasion: &str) -> bool {
-    let is_own = |variable: &EnvVar| variable.name == OCCASION && variable.value.as_deref() == Some(occasion);
-    list_containers(store, app.uid()).iter().any(|container| container.spec.env.iter().any(is_own))
+    list_containers(store, app.uid()).iter().any(|container| runs_for(container, occasion))
+}
+
+pub(super) fn runs_for(job: &Container, occasion: &str) -> bool {
+    job.spec
+        .env
+        .iter()
+        .any(|variable| variable.name == OCCASION && variable.value.as_deref() == Some(occasion))
 }
 
 pub(super) fn name_of(on: HookEvent) -> String {

@@ -25,6 +25,7 @@ pub(crate) fn isolate(mut app: App, (name, uid): (&str, &str), data_policy: Data
         state: Power::Running,
         permissions: Permissions { internet: false, ..Permissions::default() },
         updates: None,
+        schedules: Vec::new(),
         data_policy,
         ..app.spec
     };

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use hearth_backends::BackendError;
 use hearth_charts::admit::AdmittedApp;
-use hearth_engine::controller::{Desired, Unavailable};
+use hearth_engine::controller::{Desired, Unavailable, Wait};
 use hearth_engine::store::ORPHAN_FINALIZER;
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::backup::ItemPhase;
@@ -80,6 +80,10 @@ pub struct AppObservation {
     pub(super) preparing_for: Option<String>,
     /// The UID of the Backup that freezes the app.
     pub(super) freezing_for: Option<String>,
+    /// Set while an operation has to wait for a scheduled command before it stops the app.
+    pub(super) awaited_job: Option<Wait>,
+    /// The Containers of the scheduled commands and one-off containers that are still needed.
+    pub(super) tasks: Vec<Object>,
     pub(super) storage: StorageObservation,
     pub(super) moving: Moving,
     /// The data that deleted apps of the same name have left. Empty unless the app is new.
@@ -204,6 +208,7 @@ impl AppController {
         observed.unsaved = super::hold::find_discard_consent(&self.store, observed.holder.as_ref());
         observed.preparing_for = super::hold::find_backup(&self.store, desired, ItemPhase::Preparing);
         observed.freezing_for = super::hold::find_backup(&self.store, desired, ItemPhase::Freezing);
+        observed.awaited_job = super::schedules::find_awaited_job(desired, &observed.children);
         // Orphaned children keep using the files.
         observed.has_files &= !is_orphaning;
         if let Some(source) = &mut observed.source {
@@ -211,6 +216,7 @@ impl AppController {
         }
         let saved = saved.unwrap_or_default();
         self.observe_updates(desired, &saved, &mut observed)?;
+        observed.tasks = super::tasks::needed(desired, &observed);
         if !observed.record_saved {
             observed.recorded_snapshots = list_recorded(&self.store, &desired.object, &saved);
         }
@@ -288,6 +294,8 @@ pub(super) fn evaluate(
         unsaved: Unsaved::Keep,
         preparing_for: None,
         freezing_for: None,
+        awaited_job: None,
+        tasks: Vec::new(),
         storage: StorageObservation::default(),
         moving: Moving::default(),
         kept_data: KeptCopies::default(),

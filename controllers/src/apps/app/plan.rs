@@ -26,8 +26,8 @@ use super::step::{AppStep, delete};
 use super::stop::stop;
 use super::update::images::needed_images;
 use super::{
-    data_folders, databases, freeze, hold, hooks, kept_data, local_name, repair, requests, restart, storage,
-    teardown, update,
+    data_folders, databases, freeze, hold, hooks, kept_data, local_name, repair, requests, restart,
+    schedules, storage, tasks, teardown, update,
 };
 use crate::apps::image::{History, pinned};
 use crate::support::typed::ResourceExt;
@@ -124,6 +124,8 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Plan<Ap
     let plan = kept_data::plan(desired, &observed.kept_data).unwrap_or_else(|| plan_app(desired, observed));
     let mut plan = requests::release_stalled(desired, observed, plan);
     plan.steps = merge_applies(plan.steps);
+    plan.recheck_after =
+        plan.recheck_after.into_iter().chain(schedules::recheck_after(desired, observed)).min();
     plan
 }
 
@@ -169,6 +171,7 @@ fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> 
     restart::plan(desired, observed)
         .or_else(|| observed.moving.plan(desired))
         .or_else(|| freeze::plan(desired, observed))
+        .or_else(|| tasks::next_step(desired, observed).map(|step| Plan::steps(vec![step])))
         // A trial can last a day, and backups and restarts wait for a hook that is due.
         .or_else(|| {
             observed.updates.journal.is_trying().then(|| hooks::plan_due(desired, observed)).flatten()
@@ -235,8 +238,8 @@ fn plan_children(rendering: &Rendering<'_>, observed: &AppObservation) -> Plan<A
     }
     let repairs = repair::declared_jobs(rendering, observed, &pins);
     let declared = [containers.as_slice(), &repairs].concat();
-    let mut steps =
-        delete_removed_services(&[declared.clone(), update::trial::needed_jobs(observed)].concat(), children);
+    let temporary = [update::trial::needed_jobs(observed), observed.tasks.clone()].concat();
+    let mut steps = delete_removed_services(&[declared.clone(), temporary].concat(), children);
     steps.extend(update_revisions(rendering, observed, &pins, &containers));
     steps.extend(apply_changed(&declared, children));
     // After all Containers, because their users and images decide how a data directory is created.

@@ -20,6 +20,7 @@ use hearth_meta::{OwnerReference, labels};
 use serde_json::{Map, Value, json};
 
 use super::observe::Files;
+use super::tasks::Task;
 use super::update::journal::is_journal_file;
 use crate::support::former_users::{UnknownUsers, remove_former_users};
 
@@ -229,7 +230,9 @@ pub(super) fn deletion_record(app: &App, origin: &Origin, children: &[Arc<Object
 }
 
 fn render_children(children: &[Arc<Object>]) -> Vec<Value> {
-    let is_recorded = |child: &&Arc<Object>| recorded_part(child).is_some() && !child.is_terminating();
+    let is_recorded = |child: &&Arc<Object>| {
+        recorded_part(child).is_some() && !child.is_terminating() && Task::of(&child.metadata).is_none()
+    };
     let mut recorded: Vec<&Arc<Object>> = children.iter().filter(is_recorded).collect();
     recorded.sort_by_key(|child| child.key());
     recorded.into_iter().map(|child| render_child(child)).collect()

@@ -7,11 +7,13 @@
 
 use hearth_engine::Object;
 use hearth_engine::controller::{Desired, Plan, Wait};
+use hearth_kinds::container::ContainerType;
 use hearth_kinds::route::Splash;
-use hearth_kinds::{App, Power};
+use hearth_kinds::{App, Container, Power};
 use hearth_meta::labels::RESTART_REQUESTED_AT;
 use hearth_meta::{Reason, text};
 
+use super::image_pins::image_pins;
 use super::observe::AppObservation;
 use super::step::AppStep;
 use super::stop::stop_container;
@@ -72,4 +74,34 @@ pub(super) fn acknowledgment(app: &App, observed: &AppObservation) -> Option<Str
 /// Whether `status.restartedFor` has changed. A change of an App's own status does not otherwise trigger a reconcile.
 pub(super) fn has_new_acknowledgment(old: &Object, new: &Object) -> bool {
     old.status_differs::<App, _>(new, |it| &it.restarted_for)
+}
+
+/// Whether Hearth may restart the app by itself, because it would start again.
+pub(super) fn is_safe(observed: &AppObservation) -> bool {
+    is_applied(observed) && observed.children.containers.iter().all(|it| can_restart(it))
+}
+
+/// Whether the stored Containers match the declared ones. Otherwise the stopped containers would wait for an image, or
+/// for whatever else their replacements lack.
+fn is_applied(observed: &AppObservation) -> bool {
+    let children = &observed.children;
+    observed.rendering().is_some_and(|rendering| {
+        image_pins(&rendering, children).is_ok_and(|pins| children.are_applied(&rendering.containers(&pins)))
+    })
+}
+
+/// An unhealthy service may restart, because failing DNS queries may be the cause. But a restart must not run a job
+/// again, undo a manual change that waits for a decision, or stop a container that cannot start.
+fn can_restart(container: &Container) -> bool {
+    match container.current_status().and_then(|status| status.common.reason) {
+        Some(Reason::InSync | Reason::Completed) => true,
+        Some(
+            Reason::HealthCheckFailing
+            | Reason::HealthDeadlineExceeded
+            | Reason::Restarting
+            | Reason::CrashLoopBackOff,
+        ) => container.spec.r#type == ContainerType::Service,
+        Some(Reason::DependencyNotReady) => !hold::is_running(container),
+        _ => false,
+    }
 }

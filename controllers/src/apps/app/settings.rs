@@ -8,6 +8,7 @@ use hearth_engine::Store;
 use hearth_kinds::home_network::ProxyUrl;
 use hearth_kinds::network::Pool;
 use hearth_kinds::{App, Machine, MailServerSpec};
+use hearth_meta::local_time::TimeZone;
 use hearth_meta::node::node_of;
 use hearth_meta::oidc::ISSUER_PATH;
 
@@ -27,6 +28,8 @@ pub struct AppSettings {
     pub time_zone: String,
     /// The zone file of that name, if the machine has it.
     pub zone_file: Option<Arc<[u8]>>,
+    /// The zone of the apps' schedules. Without one, they run only on request.
+    pub schedule_zone: Option<TimeZone>,
     pub http_port: u16,
     pub https_port: u16,
     /// The IP address range from which app networks get their subnets.
@@ -53,6 +56,7 @@ impl Default for AppSettings {
             machine_name,
             time_zone,
             zone_file: None,
+            schedule_zone: Some(TimeZone::UTC),
             http_port: 80,
             https_port: 443,
             network_pool: Pool::DEFAULT,

@@ -23,6 +23,7 @@ use super::image_pins::{ImagePins, image_pins};
 use super::image_volumes::unmounted_data;
 use super::observe::AppObservation;
 use super::render::Rendering;
+use super::tasks::Task;
 use super::teardown::must_revert_update;
 use super::update::machine::Stage;
 use super::{awaited_files, hold, local_name, progress, repair, restart, update};
@@ -100,6 +101,7 @@ pub(super) fn report(
     if observed.settings.is_hosted && status.domain_url.is_some() {
         status.url.clone_from(&status.domain_url);
     }
+    status.schedules = super::schedules::report(desired, observed);
     status.kept_data = observed.kept_data.report();
     status.stopped_for = hold::stopped_for(observed);
     status.restarted_for = restart::acknowledgment(&desired.object, observed).or(status.restarted_for);
@@ -130,7 +132,8 @@ fn warnings(rendering: &Rendering<'_>, children: &Children) -> Vec<Text> {
     }));
     warnings
         .extend(rendering.services().iter().flat_map(|service| unmounted_data(rendering, children, service)));
-    let statuses = children.containers.iter().filter_map(|container| container.status.as_ref());
+    let lasting = children.containers.iter().filter(|container| Task::of(&container.metadata).is_none());
+    let statuses = lasting.filter_map(|container| container.status.as_ref());
     warnings.extend(statuses.flat_map(|status| status.warnings.clone()).collect::<BTreeSet<_>>());
     warnings
 }
@@ -354,7 +357,9 @@ fn conditions(status: &AppStatus, children: &Children) -> Vec<Condition> {
     let mut conditions = vec![Condition::new("Ready", is_ready, reason, message)];
     for (condition, kind) in [("Pulled", "Image"), ("Healthy", "Container"), ("Routed", "Route")] {
         if children.of_kind(kind).next().is_some() {
-            let all_ready = children.of_kind(kind).all(|child| child.summary() == Some(Summary::Ready));
+            let all_ready = children
+                .of_kind(kind)
+                .all(|child| child.is_task() || child.summary() == Some(Summary::Ready));
             let reason = if all_ready { Reason::InSync } else { Reason::DependencyNotReady };
             conditions.push(Condition::new(condition, all_ready, reason, ""));
         }

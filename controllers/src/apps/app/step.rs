@@ -38,6 +38,12 @@ pub enum AppStep {
     Decide(Box<Journal>),
     /// Saves the journal with the result of a hook.
     RecordHook(Box<Journal>),
+    /// Saves the journal with the schedules that the spec has.
+    RecordSchedules(Box<Journal>),
+    /// Saves the journal with the result of a schedule's run, and with the log of the Container `job`.
+    RecordRun { journal: Box<Journal>, schedule: String, job: Option<String> },
+    /// Writes this restart request for a schedule.
+    RequestScheduledRestart { schedule: String, request: String },
     /// Saves the journal with a repair that has become due or has succeeded.
     RecordRepair(Box<Journal>),
     /// Measures whether these data directories can be copied, and copies most of them while the app still runs.
@@ -102,6 +108,13 @@ impl Step for AppStep {
             Self::StopTrialCopy { name } => text!(StopTrialCopy, "Stop the temporary copy {name}"),
             Self::FillTrialCopy => text!(FillTrialCopy, "Copy the data for the trial"),
             Self::RecordHook(_) => text!(RecordHook, "Record the hook's result"),
+            Self::RecordSchedules(_) => text!(RecordSchedules, "Record the app's schedules"),
+            Self::RecordRun { schedule, .. } => {
+                text!(RecordScheduleRun, "Record the result of schedule {schedule}")
+            }
+            Self::RequestScheduledRestart { schedule, .. } => {
+                text!(RestartForSchedule, "Restart the app for schedule {schedule}")
+            }
             Self::RecordRepair(_) => text!(RecordRepair, "Record whether the app's data needs a repair"),
             Self::CheckSpace { .. } => text!(CheckUpdateSpace, "Check disk space for the update"),
             Self::CompareBaseSystems(_) => {
@@ -194,6 +207,13 @@ impl Step for AppStep {
             }
             Self::FillTrialCopy => {
                 ("Updating", text!(TrialCopyFilled, "Finished copying the data for the trial"))
+            }
+            Self::RecordSchedules(_) => {
+                ("Recorded", text!(SchedulesRecorded, "Recorded the app's schedules"))
+            }
+            Self::RecordRun { journal, schedule, .. } => super::schedules::describe_run(journal, schedule),
+            Self::RequestScheduledRestart { schedule, .. } => {
+                ("Restarting", text!(RestartedForSchedule, "Restarting for schedule {schedule}"))
             }
             Self::RecordRepair(journal) => super::repair::event(journal),
             Self::CheckSpace { .. } => {

@@ -14,6 +14,7 @@ use super::children::Children;
 use super::databases::is_save;
 use super::requests::switch;
 use super::step::{AppStep, apply_one};
+use super::tasks::Task;
 use crate::apps::database::migration::is_migration;
 use crate::support::typed::ResourceExt;
 
@@ -27,8 +28,11 @@ pub(super) fn stop(desired: &Desired<App>, children: &Children) -> Vec<AppStep> 
         return Vec::new();
     }
     let mut steps = show_page(children, Splash::Stopped);
-    // Migration and dump jobs keep running, because a stopped app can be updated too.
-    let containers = children.containers.iter().filter(|it| !is_migration(&it.spec) && !is_save(it));
+    // Migration and dump jobs keep running, because a stopped app can be updated too. It can also be debugged.
+    let is_exempt = |it: &Container| {
+        is_migration(&it.spec) || is_save(it) || Task::of(&it.metadata) == Some(Task::OneOff)
+    };
+    let containers = children.containers.iter().filter(|it| !is_exempt(it));
     steps.extend(containers.filter_map(|container| stop_container(container)));
     steps
 }

@@ -60,6 +60,8 @@ fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {
     let mut updates = super::update::observe::UpdateObservation::default();
     updates.baseline = super::data_changes::Baseline::stored(&children);
     AppObservation {
+        awaited_job: None,
+        tasks: Vec::new(),
         moving: Default::default(),
         kept_data: Default::default(),
         recorded_snapshots: Vec::new(),

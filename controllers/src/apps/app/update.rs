@@ -51,7 +51,7 @@ pub(super) mod version;
 
 pub use data::{AppOutline, outline, snapshot_for_rollback};
 pub(super) use health::is_suspended;
-pub use logs::failed_update_log;
+pub use logs::{failed_update_log, schedule_log};
 pub(super) use refusal::predict_refusal;
 pub use sources::kept_compose_files;
 
@@ -121,8 +121,13 @@ fn occasion(journal: &Journal) -> String {
     format!("change {}", journal.transactions)
 }
 
-/// Runs the `beforeUpdate` hook at the start of the `Checking` stage. Returns `None` once the stage can continue.
+/// Waits for scheduled commands and runs the `beforeUpdate` hook, at the start of the `Checking` stage. Returns `None`
+/// once the stage can continue.
 fn run_hook(transaction: &Transaction, desired: &Desired<App>, observed: &AppObservation) -> Option<Work> {
+    if let (Stage::Checking, Some(wait)) = (transaction.stage, &observed.awaited_job) {
+        let plan = plan_source(observed);
+        return Some(Work::Pending(if plan.steps.is_empty() { Plan::wait(wait.clone()) } else { plan }));
+    }
     if transaction.stage != Stage::Checking || transaction.is_rollback() {
         return None;
     }

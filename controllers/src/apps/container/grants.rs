@@ -14,7 +14,9 @@ use hearth_kinds::container::{OptionalDevice, PublishedPort, RuntimeOptions};
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::permissions::port_claim_on;
 use hearth_kinds::{Container, ContainerSpec, ContainerStatus, Folder, HOUSEHOLD, Power, SYSTEM};
-use hearth_meta::{APP_CAPABILITIES, Reason, SignedDuration, Summary, Text, Timestamp, labels, text};
+use hearth_meta::{
+    APP_CAPABILITIES, DeviceClass, Reason, SignedDuration, Summary, Text, Timestamp, labels, text,
+};
 
 use super::{ContainerController, optional_devices};
 use crate::apps::host_ports::{check_firewall, check_listeners};
@@ -237,7 +239,15 @@ impl ContainerController {
                 }
             }
             let Some(device) = found else {
-                let message = text!(DeviceAwaited, "Waiting for device {path} to be plugged in");
+                let message = if DeviceClass::is_cdi_name(path) {
+                    text!(
+                        NvidiaGpuAwaited,
+                        "Waiting for GPU {path}; install the NVIDIA driver and Container Toolkit, and check that `nvidia-ctk \
+                         cdi list` shows it"
+                    )
+                } else {
+                    text!(DeviceAwaited, "Waiting for device {path} to be plugged in")
+                };
                 grants.problems.push(wait_for_machine(Reason::DeviceMissing, message, desired.now));
                 // Earlier versions also allowed disks, which are never found. Their containers have no label.
                 grants.is_lost |= container.is_some_and(|container| {

@@ -115,14 +115,23 @@ pub(super) fn explain_memory(status: &ContainerStatus, state: &ContainerState) -
     })
 }
 
-/// Returns an event for an OOM kill. The event outlives the container, and also reports a kill from which it has
-/// recovered.
-pub(super) fn status_event(before: Option<&ContainerStatus>, after: &ContainerStatus) -> Option<StatusEvent> {
+fn has_new_kill(before: Option<&ContainerStatus>, after: &ContainerStatus) -> bool {
     let killed_at = |status: &ContainerStatus| {
         status.last_exit.as_ref().filter(|exit| exit.out_of_memory).map(|exit| exit.at.0.as_second())
     };
-    let is_new = killed_at(after).is_some() && killed_at(after) != before.and_then(killed_at);
-    is_new.then(|| StatusEvent {
+    killed_at(after).is_some() && killed_at(after) != before.and_then(killed_at)
+}
+
+/// Returns the new value of `status.outOfMemoryKills`.
+pub(super) fn count_kills(before: &ContainerStatus, after: &ContainerStatus) -> Option<i64> {
+    let known = before.out_of_memory_kills;
+    if has_new_kill(Some(before), after) { Some(known.unwrap_or(0) + 1) } else { known }
+}
+
+/// Returns an event for an OOM kill. The event outlives the container, and also reports a kill from which it has
+/// recovered.
+pub(super) fn status_event(before: Option<&ContainerStatus>, after: &ContainerStatus) -> Option<StatusEvent> {
+    has_new_kill(before, after).then(|| StatusEvent {
         kind: EventKind::Warning,
         reason: OUT_OF_MEMORY,
         message: text!(

@@ -59,6 +59,7 @@ pub(super) fn report(
         files_set_aside: observed.outside_data.set_aside.clone(),
         ..observed_status(desired, container, observed)
     };
+    status.out_of_memory_kills = last_exit::count_kills(&before, &status);
     status.waiting_since = waiting_since(desired, &before, outcome);
     if container.is_some() {
         status.recent_deaths = observed.crashes.recent.iter().copied().map(Time).collect();

@@ -87,6 +87,10 @@ pub struct AppStatus {
     /// The most recently run hook.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_hook: Option<HookResult>,
+    /// The last result and the next run of each schedule.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
+    pub schedules: Vec<super::ScheduleStatus>,
     /// The Backup or Restore for which the app is stopped, such as `backup/usb-20261226-0330`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stopped_for: Option<String>,

@@ -68,6 +68,9 @@ pub struct ContainerStatus {
     /// Number of restarts by Docker.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restarts: Option<i64>,
+    /// How often the container was seen to exit because it used too much memory. Kept after the container is replaced.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub out_of_memory_kills: Option<i64>,
     /// Times at which the container exited within the last minute, oldest first; at most six.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<hearth_meta::schema_types::DateTime>")]

@@ -32,7 +32,7 @@ pub(crate) fn validate(new: &Permissions, old: Option<&Permissions>) -> Vec<Prob
         if DeviceClass::of(&grant.path).is_none() && !old.is_some_and(|old| old.devices.contains(grant)) {
             let message = format!(
                 "{:?} cannot be granted; use /dev/serial/by-id/NAME, /dev/dri, /dev/videoN, /dev/dvb, /dev/snd, \
-                 /dev/accel, /dev/apex_N, /dev/hailoN, /dev/bus/usb or /dev/net/tun",
+                 /dev/accel, /dev/apex_N, /dev/hailoN, /dev/bus/usb, /dev/net/tun or nvidia.com/gpu=all",
                 grant.path
             );
             problems.push(Problem::new(format!("devices[{index}].path"), message));

@@ -84,6 +84,9 @@ impl DeviceGrant {
                 text!(UseSerialDevice, "use a serial device, such as a Zigbee or Z-Wave stick")
             }
             Some(DeviceClass::Graphics) => text!(UseGraphics, "use the GPU"),
+            Some(DeviceClass::Nvidia) => {
+                text!(UseNvidiaGpu, "use an NVIDIA GPU, whose driver sets up the container as root")
+            }
             Some(DeviceClass::Accelerator) => text!(UseAccelerator, "use a machine learning accelerator"),
             Some(DeviceClass::Video) => text!(UseVideoDevice, "use a camera or another video device"),
             Some(DeviceClass::Sound) => text!(UseSound, "use speakers and microphones"),

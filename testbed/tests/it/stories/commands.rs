@@ -1,6 +1,8 @@
-//! Real kubectl and `hearth exec` as processes, with pipes and on a terminal, against a real container.
+//! Real kubectl and the CLI as processes, with pipes and on a terminal, against a real container.
 
 use std::process::Command;
+
+use serde_json::json;
 
 use crate::test_server::{on_real, web_app};
 
@@ -19,6 +21,11 @@ done
 kubectl cp sent diary-web:/tmp/copy
 kubectl cp diary-web:/tmp/copy received
 cmp sent received
+hearth=$HEARTH_TEST_BINARY
+$hearth schedule add diary copy @yearly -- sh -c 'echo copied | tee /data/copy'
+[ "$($hearth schedule run diary copy)" = copied ]
+$hearth stop diary --wait
+[ "$($hearth run diary -- cat /data/copy </dev/null)" = copied ]
 "#;
 
 #[test]
@@ -26,7 +33,10 @@ cmp sent received
 #[ignore = "needs the real machine"]
 fn real_clients_pass_on_input_size_and_exit_code() {
     on_real(async |server| {
-        server.install(&web_app(server, "diary").await).await;
+        let web = json!({ "image": server.machine.image("web:1").await, "expose": ["8080"], "volumes": ["./data:/data"], "stop_grace_period": "1s" });
+        let mut diary = web_app(server, "diary").await;
+        diary["spec"]["compose"] = json!({ "services": { "web": web } }).to_string().into();
+        server.install(&diary).await;
         let script = std::path::PathBuf::from(server.write_file("commands.sh", SCRIPT));
         let kubeconfig = server.config.data_dir.join("admin.kubeconfig");
         let mut bash = Command::new("timeout");

@@ -90,6 +90,22 @@ fn viewer_gets_every_metric_of_the_rules_and_manual() {
     });
 }
 
+#[test]
+fn counts_restarts_and_out_of_memory_kills() {
+    on_fake_with_manifests(async |server| {
+        let words = ["token", "create", "monitoring", "--role", "viewer", "--namespace", "*", "-o", "json"];
+        let created: Value = serde_json::from_str(&server.cli(&words).await).unwrap();
+        server.install(&web_app(server, "page").await).await;
+        let container = format!("{}_household_page-web", server.config.name_prefix);
+        server.machine.fake().unwrap().run_out_of_memory(&container);
+        for name in ["restarts", "oom_kills"] {
+            let sample =
+                format!(r#"hearth_service_{name}_total{{namespace="household",app="page",service="web"}} 1"#);
+            wait_for_sample(server, created["token"].as_str().unwrap(), &sample).await;
+        }
+    });
+}
+
 fn promtool(server: &TestServer, arguments: &[&str], input: &str) {
     let mut command = Command::new("promtool");
     command.args(arguments).current_dir(server.config.data_dir.parent().unwrap());

@@ -7,6 +7,7 @@ use crate::drift::{DriftQuery, DriftReport};
 use crate::endpoint::endpoints;
 use crate::export::ExportEvent;
 use crate::install::{ApprovalRequest, InstallPlan, ListedOriginal, PackageTranslations, PlanRequest};
+use crate::jobs::RequestedRun;
 use crate::logs::{HealthOutput, LogParameters};
 use crate::oidc::{OidcChange, OidcClient};
 use crate::update::{RollbackOptions, RollbackPlan, UpdateOptions, UpdatePlan};
@@ -55,6 +56,16 @@ endpoints! {
     /// Returns a service's log from the app's last update, if it failed or was canceled. `status.update.savedLogs` lists the services.
     ReadFailedUpdateLog(namespace, name, service):
         GET "/hearth/v1/namespaces/{namespace}/apps/{name}/failed-update/{service}/logs"
+        { access: Permission("get containers/log"), query: LogParameters, returns: PlainText }
+
+    /// Runs one of an app's schedules now, or as soon as the app is running and no operation is using its data.
+    RunSchedule(namespace, name, schedule):
+        POST "/hearth/v1/namespaces/{namespace}/apps/{name}/schedules/{schedule}/run"
+        { access: Permission("patch apps"), returns: RequestedRun }
+
+    /// Returns the end of the log of a schedule's last finished run.
+    ReadScheduleLog(namespace, name, schedule):
+        GET "/hearth/v1/namespaces/{namespace}/apps/{name}/schedules/{schedule}/logs"
         { access: Permission("get containers/log"), query: LogParameters, returns: PlainText }
 
     /// Approves privileges, such as access to a host path, with an admin's password.

@@ -11,7 +11,8 @@ endpoints! {
     ShowPackage(name): GET "/apis/hearth.dev/v1/packages/{name}"
         { access: Permission("get packages"), returns: OtherProtocol }
 
-    /// Runs a command in a container over a WebSocket, for `hearth exec` and `kubectl exec`.
+    /// Runs a command in a container over a WebSocket, for `hearth exec` and `kubectl exec`. With `oneOff=true`, it runs in
+    /// a temporary copy of the container, which need not be running.
     ExecInPod(namespace, name): GET "/api/v1/namespaces/{namespace}/pods/{name}/exec"
         { access: Permission("create pods/exec"), returns: OtherProtocol }
 

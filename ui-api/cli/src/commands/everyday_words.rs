@@ -24,6 +24,7 @@ const ALIASES: &[(&str, &[&str])] = &[
     ("get", &["list"]),
     ("uninstall", &["remove", "rm"]),
     ("exec", &["shell"]),
+    ("schedule", &["cron"]),
     ("logs", &["log"]),
     ("describe", &["info", "inspect", "show"]),
     ("backup show", &["ls"]),
@@ -44,7 +45,7 @@ const ALIASES: &[(&str, &[&str])] = &[
 /// A command (empty for `hearth` itself), words that it does not have, and what users mean by them.
 const TIPS: &[(&str, &str, &str)] = &[
     ("", "apps", "get apps"),
-    ("", "add run", "install NAME"),
+    ("", "add", "install NAME"),
     ("", "find store", "search WORD"),
     ("", "up", "start APP"),
     ("", "down kill", "stop APP"),

@@ -1,4 +1,4 @@
-//! `hearth exec`: runs a command in an app, with the input, the output and the exit code of this process.
+//! `hearth exec` and `hearth run`: run a command in an app, with the input, the output and the exit code of this process.
 
 use std::io::{ErrorKind, IsTerminal, Read};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -40,6 +40,34 @@ static HAS_STARTED: AtomicBool = AtomicBool::new(false);
      /data\n  hearth exec photos --service db -- pg_dump -U postgres"
 )]
 pub(super) struct Exec {
+    #[command(flatten)]
+    pub(super) command: AppCommand,
+}
+
+/// Run a command or open a shell in a temporary copy of an app's container.
+///
+/// Use it to debug a service that is stopped or keeps crashing. The copy has the service's image, environment variables,
+/// data and network, but not its ports, devices or extra capabilities. It skips the image's entrypoint, and is removed
+/// when the command ends.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Exits with the command's exit code.\n\nExamples:\n  hearth run photos\n  hearth run photos --service \
+     db -- ls -l /data"
+)]
+pub(super) struct Run {
+    #[command(flatten)]
+    pub(super) command: AppCommand,
+}
+
+/// Where a command runs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Place {
+    Service,
+    OneOffContainer,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct AppCommand {
     /// App name, or container/NAME.
     #[arg(value_name = "app/NAME", add = complete::objects())]
     object: String,
@@ -65,7 +93,7 @@ pub(crate) fn has_started() -> bool {
     HAS_STARTED.load(Ordering::SeqCst)
 }
 
-pub(super) async fn run(args: Exec, client: &Client, out: &Output) -> Outcome {
+pub(super) async fn run(args: AppCommand, place: Place, client: &Client, out: &Output) -> Outcome {
     let target = parse_one(std::slice::from_ref(&args.object), client.namespace())?;
     let container = find_container(&target, args.service.as_deref(), client).await?;
     let has_input = out.allows_prompts();
@@ -74,6 +102,7 @@ pub(super) async fn run(args: Exec, client: &Client, out: &Output) -> Outcome {
     let endpoint = ExecInPod { namespace: target.namespace.unwrap_or_default(), name: container };
     let mut path =
         format!("{}?stdin={has_input}&stdout=true&stderr=true&tty={has_terminal}", endpoint.target());
+    path.extend((place == Place::OneOffContainer).then_some("&oneOff=true"));
     path.extend(args.command.iter().map(|word| format!("&command={}", encode(word))));
     let (mut sink, mut messages) = client.open_websocket(&path, PROTOCOLS[0]).await?.split();
     HAS_STARTED.store(true, Ordering::SeqCst);

@@ -138,6 +138,7 @@ fn job_cells(job: &ScheduledJob, now: Timestamp) -> Vec<String> {
         Some(_) if job.state != JobState::Running => "due".into(),
         _ => "-".into(),
     };
+    let subject = job.schedule.as_ref().map_or_else(|| subject.clone(), |name| format!("{subject} ({name})"));
     vec![format!("{:?}", job.kind), subject, state, last, next]
 }
 

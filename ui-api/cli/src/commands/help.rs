@@ -14,13 +14,13 @@ const GROUPS: [(&str, &str); 9] = [
         "Everyday commands",
         "status install logs restart stop start upgrade why backup uninstall get dashboard",
     ),
-    ("Manage apps", "rollback set scale move confirm-setup search catalog import export"),
+    ("Manage apps", "rollback set schedule scale move confirm-setup import export"),
     ("Users and storage", "user files link share disk add-volume notify email"),
     ("Remote access", "domain remote expose oidc smb"),
     ("Troubleshooting", "health doctor describe events history overrides top tree support"),
-    ("Repair", "exec configuration drift kept-data pause resume reconcile"),
-    ("Manifests and scripts", "apply edit diff delete validate wait explain schema api-resources"),
-    ("Package development", "package compose test"),
+    ("Repair", "exec run configuration drift kept-data pause resume reconcile"),
+    ("Manifests", "apply edit diff delete validate wait explain schema api-resources"),
+    ("Packages", "search catalog package compose test"),
     ("Server and client", "machine git login context token completion version serve agent"),
 ];
 

@@ -4,7 +4,7 @@ use clap::{Arg, ArgMatches, Command, ValueEnum};
 
 const ID: &str = "json_output";
 /// They run for ever, or print a script or the output of another program.
-const WITHOUT_RESULT: [&str; 4] = ["serve", "agent", "completion", "exec"];
+const WITHOUT_RESULT: [&str; 5] = ["serve", "agent", "completion", "exec", "run"];
 /// Their `-o` is the place that they write to.
 const WITH_OUTPUT_PATH: [&str; 2] = ["import", "support bundle"];
 

@@ -158,6 +158,7 @@ fn goal_text(goal: &Goal) -> String {
         Goal::Condition(name, status) => format!("{name}={status}"),
         Goal::Checked(_) => "checked".into(),
         Goal::Updated(_) => "updated".into(),
+        Goal::Ran { schedule, .. } => format!("done with {schedule}"),
     }
 }
 

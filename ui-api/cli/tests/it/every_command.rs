@@ -78,6 +78,11 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("expose photos --off --dry-run", "/dryRun"),
     ("expose photos --off", "/items/0/result"),
     ("add-volume photos", "/items/0/result"),
+    ("schedule add photos weekly @weekly --restart", "/items/0/result"),
+    ("schedule run photos weekly", "/items/0/run/number"),
+    ("schedule list photos", "/items/0/status/lastSuccessAt"),
+    ("schedule logs photos weekly", "/log"),
+    ("schedule remove photos weekly", "/items/0/result"),
     ("restart photos", "/items/0/result"),
     ("stop photos", "/items/0/result"),
     ("start photos", "/items/0/result"),
@@ -189,7 +194,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("context use mine", "/server"),
 ];
 
-const WITHOUT_RESULT: [&str; 4] = ["serve", "agent", "completion", "exec"];
+const WITHOUT_RESULT: [&str; 5] = ["serve", "agent", "completion", "exec", "run"];
 
 /// Commands that need more than the server of this test, with what they need. Only their flag is checked.
 const NOT_RUN: [(&str, &str); 10] = [

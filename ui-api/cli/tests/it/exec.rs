@@ -86,6 +86,23 @@ async fn member_runs_commands_only_without_grants() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn one_off_container_serves_stopped_app_and_is_removed() {
+    let server = with_photos().await;
+    let member = create_token(&server, "member").await;
+    assert_eq!(server.run(&["stop", "photos", "--wait"]).await.exit, Exit::Done);
+    assert!(run_as(&member, "exec photos -- true").await.stderr.contains("hearth run photos"));
+    let ran = run_as(&member, "run photos -- echo hello").await;
+    assert_eq!((ran.exit, &*ran.stdout), (Exit::Done, "hello\n"), "{ran:?}");
+    server.until(&["events", "-o", "json"], "Removed container photos-web--run").await;
+    assert!(!server.run(&["get", "photos", "-o", "json"]).await.stdout.contains("one-off-containers"));
+
+    assert_eq!(server.run(&["set", "photos", "permissions.lan=true", "--wait"]).await.exit, Exit::Done);
+    assert_eq!(run_as(&member, "run photos -- true").await.exit, Exit::NotAllowed);
+    assert_eq!(server.run(&["pause", "photos"]).await.exit, Exit::Done);
+    assert!(server.run(&["run", "photos", "--", "true"]).await.stderr.contains("is paused"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn command_ends_with_the_right_to_it() {
     let server = with_photos().await;
     let member = create_token(&server, "member").await;

@@ -50,6 +50,7 @@ mod cases;
 #[cfg(feature = "simulation")]
 mod golden;
 mod exec;
+mod schedules;
 mod exits;
 mod email;
 mod every_command;

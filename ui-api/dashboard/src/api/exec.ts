@@ -21,19 +21,26 @@ export interface Shell {
   close: () => void;
 }
 
-const execPath = (namespace: string, container: string) =>
-  `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(container)}/exec`;
-
-/** Fails with the reason why no shell could start. A browser cannot read that from a WebSocket. */
-export async function checkShell(namespace: string, container: string): Promise<void> {
-  await send(`${execPath(namespace, container)}?dryRun=All`);
+export interface ShellTarget {
+  namespace: string;
+  container: string;
+  /** Runs the shell in a temporary copy of the container. */
+  isOneOff: boolean;
 }
 
-export function openShell(namespace: string, container: string, { onOutput, onEnd }: ShellListener): Shell {
-  const url = `${location.origin.replace(/^http/, 'ws')}${execPath(namespace, container)}`;
+const execPath = ({ namespace, container, isOneOff }: ShellTarget) =>
+  `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(container)}/exec?oneOff=${isOneOff}`;
+
+/** Fails with the reason why no shell could start. A browser cannot read that from a WebSocket. */
+export async function checkShell(target: ShellTarget): Promise<void> {
+  await send(`${execPath(target)}&dryRun=All`);
+}
+
+export function openShell(target: ShellTarget, { onOutput, onEnd }: ShellListener): Shell {
+  const url = `${location.origin.replace(/^http/, 'ws')}${execPath(target)}`;
   // Browsers send no headers of a page with a WebSocket, except for its protocols.
   const protocols = ['v5.channel.k8s.io', `hearth-session.${sessionHeaders()['Hearth-Session']}`];
-  const socket = new WebSocket(`${url}?stdin=true&stdout=true&tty=true`, protocols);
+  const socket = new WebSocket(`${url}&stdin=true&stdout=true&tty=true`, protocols);
   socket.binaryType = 'arraybuffer';
   const early: Uint8Array<ArrayBuffer>[] = [];
   function say(channel: number, text: string): void {

@@ -67,6 +67,8 @@ function placesOfApp({ reason, affected, fixes, params }: Issue): IssuePlace[] {
     return [place(control('startup'), fieldName('spec.healthDeadlineSeconds'), texts.startup, Timer)];
   if (params.check === 'outside-volumes')
     return [place(paths.app(app), t.details.outsideData.add, t.details.outsideData.note, HardDrive)];
+  if (params.check === 'app-schedule')
+    return [place(paths.app(app, 'schedules'), t.details.tabs.schedules, t.schedules.log, Timer)];
   if (params.check === 'app-update')
     return [place(paths.app(app, 'updates'), t.details.tabs.updates, texts.waitingUpdate, Download)];
   if (reason === 'UpdateRolledBack' && params.savedLogs)

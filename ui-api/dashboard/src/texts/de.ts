@@ -41,6 +41,7 @@ import { remedies } from './de/remedies';
 import { remote } from './de/remote';
 import { restores } from './de/restores';
 import { safety } from './de/safety';
+import { schedules } from './de/schedules';
 import { search } from './de/search';
 import { settings } from './de/settings';
 import { shares } from './de/shares';
@@ -122,6 +123,7 @@ export const de: Translation = {
   machineUpdates,
   shares,
   shell,
+  schedules,
   shortcuts,
   sleep,
   signIn,

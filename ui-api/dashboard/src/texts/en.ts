@@ -41,6 +41,7 @@ import { remedies } from './en/remedies';
 import { remote } from './en/remote';
 import { restores } from './en/restores';
 import { safety } from './en/safety';
+import { schedules } from './en/schedules';
 import { search } from './en/search';
 import { settings } from './en/settings';
 import { shares } from './en/shares';
@@ -105,6 +106,7 @@ export const en = {
   machineUpdates,
   shares,
   shell,
+  schedules,
   shortcuts,
   sleep,
   signIn,

@@ -41,6 +41,7 @@ import { remedies } from './es/remedies';
 import { remote } from './es/remote';
 import { restores } from './es/restores';
 import { safety } from './es/safety';
+import { schedules } from './es/schedules';
 import { search } from './es/search';
 import { settings } from './es/settings';
 import { shares } from './es/shares';
@@ -122,6 +123,7 @@ export const es: Translation = {
   machineUpdates,
   shares,
   shell,
+  schedules,
   shortcuts,
   sleep,
   signIn,

@@ -41,6 +41,7 @@ import { remedies } from './fr/remedies';
 import { remote } from './fr/remote';
 import { restores } from './fr/restores';
 import { safety } from './fr/safety';
+import { schedules } from './fr/schedules';
 import { search } from './fr/search';
 import { settings } from './fr/settings';
 import { shares } from './fr/shares';
@@ -122,6 +123,7 @@ export const fr: Translation = {
   machineUpdates,
   shares,
   shell,
+  schedules,
   shortcuts,
   sleep,
   signIn,

@@ -401,6 +401,12 @@ fn assess_os_support(check: &Check) -> Option<Assessment> {
 fn assess_job(check: &Check) -> Option<Assessment> {
     let title = match check.name.as_str() {
         _ if check.status != CheckStatus::Warning => return None,
+        crate::jobs::APP_SCHEDULE if check.message.has_code("AppScheduleFailed") => {
+            text!(TitleAppScheduleFailed, "A scheduled command failed")
+        }
+        crate::jobs::APP_SCHEDULE => {
+            text!(TitleAppScheduleOverdue, "A scheduled command or restart is overdue")
+        }
         "pruning" => text!(TitlePruningOverdue, "Old backups are not being removed"),
         "restore-test" => text!(TitleRestoreTestOverdue, "A restore test is overdue"),
         "scrub" => text!(TitleScrubOverdue, "A RAID scrub is overdue"),

@@ -22,7 +22,8 @@ pub(super) mod logs;
 mod oidc_clients;
 mod originals;
 mod packages;
-mod update_logs;
+mod saved_logs;
+mod schedules;
 
 pub(super) fn routes() -> Router<ServerAuthorizer> {
     Router::new()
@@ -39,7 +40,9 @@ pub(super) fn routes() -> Router<ServerAuthorizer> {
         .endpoint::<apps::EnableOidcClient, _>(oidc_clients::enable)
         .endpoint::<apps::ReadContainerLog, _>(logs::stream)
         .endpoint::<apps::ShowHealthOutput, _>(logs::health)
-        .endpoint::<apps::ReadFailedUpdateLog, _>(update_logs::show)
+        .endpoint::<apps::ReadFailedUpdateLog, _>(saved_logs::show_failed_update)
+        .endpoint::<apps::ReadScheduleLog, _>(saved_logs::show_schedule)
+        .endpoint::<apps::RunSchedule, _>(schedules::run)
         .endpoint::<apps::ApproveGrants, _>(approvals::create)
         .endpoint::<apps::PreviewChange, _>(diff::preview)
         .endpoint::<apps::ListDrift, _>(drift::list::list)

@@ -6,11 +6,12 @@
 use hearth_api::doctor::Check;
 use hearth_api::jobs::{JobKind, JobState};
 use hearth_meta::node::MAIN;
-use hearth_meta::text;
+use hearth_meta::{Text, text};
 
 use super::overdue::{MAX_WAIT_DAYS, Verdict};
 use super::{Job, Schedule, Waiting};
 
+pub(crate) const APP_SCHEDULE: &str = "app-schedule";
 pub(crate) const APP_UPDATE: &str = "app-update";
 pub(crate) const SYSTEM_UPDATE: &str = "system-update";
 const PRUNING: &str = "pruning";
@@ -24,7 +25,8 @@ pub(crate) fn is_about_storage(check: &str) -> bool {
 }
 
 pub(super) fn of_job(job: &Job, verdict: &Verdict) -> Option<Check> {
-    let keeps_failing = job.kind == JobKind::Pruning && job.state == JobState::Failing;
+    let keeps_failing =
+        matches!(job.kind, JobKind::Pruning | JobKind::AppSchedule) && job.state == JobState::Failing;
     if !verdict.is_overdue && !keeps_failing {
         return None;
     }
@@ -41,6 +43,7 @@ pub(super) fn of_job(job: &Job, verdict: &Verdict) -> Option<Check> {
     };
     let check = match job.kind {
         JobKind::Backup | JobKind::CertificateRenewal | JobKind::ConfigurationCopy => return None,
+        JobKind::AppSchedule => return check_app_schedule(job, &last),
         JobKind::AppUpdate => return check_app_update(job, verdict),
         JobKind::SystemUpdate => return check_system_update(job, verdict),
         JobKind::Pruning => Check::warning(
@@ -75,6 +78,29 @@ pub(super) fn of_job(job: &Job, verdict: &Verdict) -> Option<Check> {
         ),
     };
     Some(Check { affects: Vec::from_iter(job.subject.clone()), ..check.about(name) })
+}
+
+fn check_app_schedule(job: &Job, last: &Text) -> Option<Check> {
+    let (app, schedule) = (job.subject.as_ref()?, job.name.as_deref()?);
+    let (namespace, name) = (app.namespace.as_deref()?, app.name.as_str());
+    let (message, next) = match &job.cause {
+        Some(cause) => (
+            text!(AppScheduleFailed, "the last run of {schedule} in {name} failed: {cause}"),
+            text!(
+                FixAppSchedule,
+                "read its log with `hearth schedule logs {name} {schedule} -n {namespace}`, fix the cause, and run it again"
+            ),
+        ),
+        None => (
+            text!(AppScheduleOverdue, "{schedule} in {name} is overdue; {last}"),
+            text!(
+                FindAppScheduleObstacle,
+                "run `hearth why {name} -n {namespace}` to see what the app is waiting for"
+            ),
+        ),
+    };
+    let check = Check { affects: vec![app.clone()], ..Check::warning(APP_SCHEDULE, message, next) };
+    Some(check.about(&format!("{namespace}/{name}/{schedule}")))
 }
 
 fn check_app_update(job: &Job, verdict: &Verdict) -> Option<Check> {

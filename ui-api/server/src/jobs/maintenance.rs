@@ -43,7 +43,7 @@ pub(super) fn job_of(kind: JobKind, object: &Object) -> Job {
 }
 
 /// Whether Hearth leaves this object alone at present.
-pub(super) fn is_paused(store: &Store, object: &Object) -> bool {
+pub(crate) fn is_paused(store: &Store, object: &Object) -> bool {
     let now = store.clock().now();
     object.is_terminating()
         || store.observe_only().is_some()

@@ -35,6 +35,7 @@ pub(super) struct Verdict {
 fn tolerance(kind: JobKind) -> (i64, u64) {
     match kind {
         JobKind::Backup => (1, 2),
+        JobKind::AppSchedule => (0, 2),
         // These two follow a backup.
         JobKind::Pruning => (7, 6),
         JobKind::RestoreTest => (3, 6),
@@ -107,6 +108,7 @@ pub(super) fn assess(job: &Job, record: &mut JobRecord, now: &Zoned, elapsed: Du
     let listed = ScheduledJob {
         kind: job.kind,
         subject: job.subject.clone(),
+        schedule: job.name.clone(),
         state,
         last_success_at: last_success.map(Time),
         next_run_at: next_run.map(Time),

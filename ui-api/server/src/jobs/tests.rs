@@ -140,3 +140,12 @@ fn failing_pruning_is_an_issue_with_its_cause() {
     let verdict = server.assess("2026-01-05T12:00");
     assert!(checks::of_job(&server.job, &verdict).unwrap().message.ends_with("access denied"));
 }
+
+#[test]
+fn app_schedule_is_overdue_after_two_hours_of_waiting() {
+    let mut server = Server::new(JobKind::AppSchedule, Schedule::At(time("2026-02-01T02:00")));
+    server.job.name = Some("export".into());
+    assert!(!server.run("2026-02-01T01:00", 3), "it isn't due yet");
+    assert!(!server.run("2026-02-08T08:00", 1), "the server was off");
+    assert!(server.run("2026-02-08T10:00", 1));
+}

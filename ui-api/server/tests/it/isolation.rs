@@ -218,6 +218,9 @@ fn own_tries(kind: &Kind, namespace: &str, name: &str, whole: &Value) -> Vec<Try
         Method::GET,
         format!("/hearth/v1/namespaces/{namespace}/apps/{name}/failed-update/web/logs"),
     ));
+    let schedule = format!("/hearth/v1/namespaces/{namespace}/apps/{name}/schedules/export");
+    tries
+        .extend([one(Method::GET, format!("{schedule}/logs")), one(Method::POST, format!("{schedule}/run"))]);
     tries.push(one(Method::GET, format!("/api/v1/namespaces/{namespace}/pods/{name}/exec?dryRun=All")));
     tries
 }

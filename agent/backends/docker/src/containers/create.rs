@@ -8,15 +8,19 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use bollard::models::{
-    ContainerCreateBody, DeviceMapping, EndpointIpamConfig, EndpointSettings, HealthConfig, HostConfig,
-    HostConfigLogConfig, Mount, MountTmpfsOptions, MountType, NetworkingConfig, PortBinding, PortMap,
-    ResourcesUlimits, RestartPolicy, RestartPolicyNameEnum,
+    ContainerCreateBody, DeviceMapping, DeviceRequest, EndpointIpamConfig, EndpointSettings, HealthConfig,
+    HostConfig, HostConfigLogConfig, Mount, MountTmpfsOptions, MountType, NetworkingConfig, PortBinding,
+    PortMap, ResourcesUlimits, RestartPolicy, RestartPolicyNameEnum,
 };
 use hearth_backends::BackendError;
 use hearth_backends::containers::{BindMount, NetworkAttachment, NewContainer, TmpfsMount};
 use hearth_kinds::container::{HealthCheck, PublishedPort, Restart, RuntimeOptions, Tmpfs, Ulimit};
+use hearth_meta::DeviceClass;
 
 use super::check;
+
+/// The driver for devices that have a name in the Container Device Interface.
+const CDI_DRIVER: &str = "cdi";
 
 /// A driver whose logs Docker can read.
 pub(super) const LOG_DRIVER: &str = "json-file";
@@ -58,7 +62,15 @@ pub(super) fn body_for(config: &NewContainer) -> Result<ContainerCreateBody, Bac
         init: Some(config.init),
         memory: config.memory_bytes,
         nano_cpus: config.millicpus.map(|millicpus| millicpus.saturating_mul(1_000_000)),
-        devices: Some(config.devices.iter().map(|path| device_for(path)).collect()),
+        devices: Some(
+            config
+                .devices
+                .iter()
+                .filter(|it| !DeviceClass::is_cdi_name(it))
+                .map(|path| device_for(path))
+                .collect(),
+        ),
+        device_requests: gpu_requests_for(&config.devices),
         ..host_config_for(options)
     };
     Ok(ContainerCreateBody {
@@ -194,6 +206,20 @@ fn bindings_for(ports: &[PublishedPort]) -> PortMap {
 
 fn port_name(port: &PublishedPort) -> String {
     format!("{}/{}", port.container_port, port.protocol)
+}
+
+/// Returns `None` without GPUs, because the gate of an older agent rejects the field.
+fn gpu_requests_for(devices: &[String]) -> Option<Vec<DeviceRequest>> {
+    let names = Vec::from_iter(devices.iter().filter(|name| DeviceClass::is_cdi_name(name)).cloned());
+    let driver = Some(CDI_DRIVER.to_owned());
+    (!names.is_empty())
+        .then(|| vec![DeviceRequest { driver, device_ids: Some(names), ..DeviceRequest::default() }])
+}
+
+/// Returns the GPUs of a request like those that Hearth makes, and `None` for any other request.
+pub(super) fn gpus_of(request: &DeviceRequest) -> Option<&[String]> {
+    let names = request.device_ids.as_deref().filter(|_| request.driver.as_deref() == Some(CDI_DRIVER))?;
+    names.iter().all(|name| DeviceClass::is_cdi_name(name)).then_some(names)
 }
 
 fn device_for(path: &str) -> DeviceMapping {

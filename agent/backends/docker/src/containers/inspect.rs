@@ -212,6 +212,8 @@ fn sorted<T: Ord>(items: impl Iterator<Item = T>) -> Vec<T> {
 fn devices_from(host: &HostConfig) -> Vec<String> {
     let mut devices: Vec<String> =
         host.devices.iter().flatten().filter_map(|device| device.path_on_host.clone()).collect();
+    devices
+        .extend(host.device_requests.iter().flatten().filter_map(super::create::gpus_of).flatten().cloned());
     devices.sort();
     devices
 }

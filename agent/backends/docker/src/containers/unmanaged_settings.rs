@@ -82,7 +82,9 @@ impl UnmanagedSettings {
 fn privileges(unmanaged: &mut UnmanagedSettings, host: &HostConfig, default_runtime: &str) {
     unmanaged.add_if_enabled("privileged", host.privileged);
     unmanaged.add_entries("security option", host.security_opt.as_ref(), is_no_new_privileges);
-    unmanaged.add_if_any("device request", host.device_requests.as_ref());
+    let other_requests =
+        host.device_requests.iter().flatten().filter(|it| super::create::gpus_of(it).is_none());
+    unmanaged.add_if_any("device request", Some(&Vec::from_iter(other_requests)));
     unmanaged.add_if_any("device rule", host.device_cgroup_rules.as_ref());
     let is_all = |capability: &str| capability.eq_ignore_ascii_case("ALL");
     unmanaged.add_entries("capability dropped", host.cap_drop.as_ref(), is_all);

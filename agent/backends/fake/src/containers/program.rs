@@ -37,7 +37,7 @@ pub(crate) fn parse_program(settings: &Settings) -> Program {
         ["true"] => Program::Exit(0),
         ["false"] => Program::Exit(1),
         ["exit", code] => code.parse().map_or(Program::Default, Program::Exit),
-        ["serve"] => Program::Serve,
+        ["serve"] | ["sleep", _] => Program::Serve,
         ["listen", address] => address.parse().map_or(Program::Default, Program::Listen),
         ["stubborn"] => Program::IgnoreStopSignal,
         ["write"] => Program::WriteLines,

@@ -49,7 +49,9 @@ impl FileSystems for LinuxFileSystems {
             let replaced = mounts.into_iter().filter(|mount| {
                 judge_by_tables(&host, &inside, mount).unwrap_or_else(|| is_replaced(&root, mount))
             });
-            let lost = devices.into_iter().filter(|device| is_lost(&root, device.as_ref()));
+            let lost = devices
+                .into_iter()
+                .filter(|device| device.starts_with('/') && is_lost(&root, device.as_ref()));
             let paths = replaced.map(|mount| mount.path).chain(lost).collect();
             // A container that has exited meanwhile has lost all its mounts.
             open_root(pid, &id).map(|_| paths)

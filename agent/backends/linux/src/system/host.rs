@@ -1,6 +1,6 @@
 //! [`Host`] for this machine.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, Metadata};
 use std::io;
 use std::net::Ipv4Addr;
@@ -12,11 +12,13 @@ use hearth_backends::containers::ObservedContainer;
 use hearth_backends::host::{Device, Listener, ProxyConnection};
 use hearth_backends::{BackendError, Host};
 use hearth_kinds::permissions::Protocol;
+use hearth_meta::DeviceClass;
 
 use crate::base::blocking::{read, run_blocking};
 use crate::base::kernel::{collect_nodes, list};
 use crate::system::ports::{Process, find_process, list_container_sockets, list_sockets};
 
+mod cdi;
 mod firewall;
 mod proxy_connections;
 
@@ -85,6 +87,9 @@ impl Host for LinuxHost {
     async fn find_devices(&self, pattern: &str) -> Result<Vec<Device>, BackendError> {
         let pattern = pattern.to_owned();
         read("the devices", move || {
+            if pattern.starts_with(DeviceClass::NVIDIA_PREFIX) {
+                return find_gpus(&pattern);
+            }
             expand(&pattern)?.iter().filter_map(|path| find_device(path).transpose()).collect()
         })
         .await
@@ -99,6 +104,30 @@ fn expand(pattern: &str) -> io::Result<BTreeSet<PathBuf>> {
 }
 
 /// Like Docker, this follows a link to a device, but none inside a directory.
+/// A GPU counts only if all of its device nodes exist, which they don't until its driver is loaded.
+fn find_gpus(pattern: &str) -> io::Result<Vec<Device>> {
+    let mut gpus = BTreeMap::new();
+    for directory in cdi::SPEC_DIRECTORIES {
+        for file in list(Path::new(directory))?.iter().filter(|path| cdi::is_spec_file(path)) {
+            gpus.extend(cdi::parse_gpus(&String::from_utf8_lossy(&fs::read(file)?)));
+        }
+    }
+    gpus.retain(|name, _| {
+        pattern.strip_suffix('*').map_or(name == pattern, |prefix| name.starts_with(prefix))
+    });
+    let mut found = Vec::new();
+    for (path, nodes) in gpus {
+        let nodes: Option<Vec<Device>> =
+            nodes.iter().map(|node| find_device(node)).collect::<io::Result<_>>()?;
+        found.extend(nodes.map(|nodes| {
+            let groups = BTreeSet::from_iter(nodes.iter().flat_map(|node| node.groups.clone()));
+            let numbers = BTreeSet::from_iter(nodes.iter().flat_map(|node| node.numbers.clone()));
+            Device { path, groups: Vec::from_iter(groups), numbers: Vec::from_iter(numbers) }
+        }));
+    }
+    Ok(found)
+}
+
 fn find_device(path: &Path) -> io::Result<Option<Device>> {
     let mut nodes = Vec::new();
     collect_nodes(path, fs::metadata(path), &mut nodes)?;

@@ -5,13 +5,11 @@
 
 use hearth_backends::interfaces::RESTART_INTERVAL;
 use hearth_engine::controller::{Desired, Plan, Wait};
-use hearth_kinds::container::ContainerType;
 use hearth_kinds::{App, Container};
 use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, RESTART_REQUESTED_AT};
 use hearth_meta::{Reason, Text, Timestamp, text};
 
 use crate::apps::app::hold;
-use crate::apps::app::image_pins::image_pins;
 use crate::apps::app::observe::AppObservation;
 use crate::apps::app::step::AppStep;
 use crate::hold::Need;
@@ -30,11 +28,7 @@ pub(in crate::apps::app) fn follow_name_servers(
     let has_work = !plan.steps.is_empty() || plan.holds_slot || plan.blocked.is_some();
     let has_other_operation =
         hold::first_request(desired, observed).is_some_and(|first| first.need != Need::Share);
-    if has_work
-        || has_other_operation
-        || !is_applied(observed)
-        || !containers.iter().all(|it| can_restart(it))
-    {
+    if has_work || has_other_operation || !super::is_safe(observed) {
         // The status already shows what the app is busy with, or what is wrong with it.
         return plan;
     }
@@ -51,31 +45,6 @@ pub(in crate::apps::app) fn follow_name_servers(
             );
             Plan::wait(Wait::new(Reason::Applying, message).until(until))
         }
-    }
-}
-
-/// Whether the stored Containers match the declared ones. Otherwise the stopped containers would wait for an image, or
-/// for whatever else their replacements lack.
-fn is_applied(observed: &AppObservation) -> bool {
-    let children = &observed.children;
-    observed.rendering().is_some_and(|rendering| {
-        image_pins(&rendering, children).is_ok_and(|pins| children.are_applied(&rendering.containers(&pins)))
-    })
-}
-
-/// An unhealthy service may restart, because failing DNS queries may be the cause. But a restart must not run a job
-/// again, undo a manual change that waits for a decision, or stop a container that cannot start.
-fn can_restart(container: &Container) -> bool {
-    match container.current_status().and_then(|status| status.common.reason) {
-        Some(Reason::InSync | Reason::Completed) => true,
-        Some(
-            Reason::HealthCheckFailing
-            | Reason::HealthDeadlineExceeded
-            | Reason::Restarting
-            | Reason::CrashLoopBackOff,
-        ) => container.spec.r#type == ContainerType::Service,
-        Some(Reason::DependencyNotReady) => !hold::is_running(container),
-        _ => false,
     }
 }
 

@@ -12,6 +12,7 @@ use super::crash_loop::{self, ready_since};
 use super::journal::Transaction;
 use crate::apps::app::children::Children;
 use crate::apps::app::render::Rendering;
+use crate::apps::app::tasks::Task;
 use crate::apps::app::{MAINTENANCE_GRACE, repair};
 use crate::support::typed::ResourceExt;
 
@@ -109,7 +110,8 @@ pub(super) fn check_health(
 
 /// Whether a container is starting or a job is running, within its own deadline.
 pub(super) fn is_any_working(children: &Children) -> bool {
-    children.containers.iter().filter_map(|container| container.status.as_ref()).any(is_working)
+    let lasting = children.containers.iter().filter(|container| Task::of(&container.metadata).is_none());
+    lasting.filter_map(|container| container.status.as_ref()).any(is_working)
 }
 
 pub(super) fn is_working(status: &ContainerStatus) -> bool {

@@ -23,6 +23,7 @@ use super::machine::{Cancellation, Ending, Event, Stage};
 use super::sources::{SOURCES_DIR, Sources};
 use super::version::Version;
 use crate::apps::app::observe::Files;
+use crate::apps::app::schedules::ScheduleRecords;
 
 /// The journal's path. Files are saved in alphabetical order, so it is saved after the files in `.hearth/sources/` that
 /// it refers to.
@@ -65,6 +66,11 @@ pub struct Journal {
     /// Whether the data was replaced, and has to be repaired before clients connect.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(in crate::apps::app) needs_repair: bool,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(in crate::apps::app) schedules: ScheduleRecords,
+    /// The log of each schedule's last run.
+    #[serde(skip_serializing_if = "SavedLogs::is_empty")]
+    pub(in crate::apps::app) schedule_logs: SavedLogs,
 }
 
 /// An update or a rollback that is in progress.

@@ -1,5 +1,5 @@
-//! Saves the container logs of a failed or canceled app update, because the rollback removes the containers that
-//! wrote them.
+//! Saves the container logs of a failed or canceled app update, and of scheduled commands, because the containers that
+//! wrote them are removed.
 //!
 //! The logs go into the journal, the file in the app's directory that tracks the update, so they are saved together
 //! with the decision to roll back. They may contain secrets and never appear in a status.
@@ -26,6 +26,8 @@ const MAX_LINES: u32 = 300;
 const MAX_LINE_BYTES: usize = 2 << 10;
 /// The limit for all services together. Each service gets an equal share.
 const MAX_BYTES: usize = 128 << 10;
+/// Each reconcile reads the journal, which has the log of every schedule.
+const MAX_SCHEDULE_BYTES: usize = 16 << 10;
 /// The app is down, so a stalled log must not delay the rollback for long.
 const READ_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -52,13 +54,17 @@ const NETWORK_ERRORS: [&str; 14] = [
 const BEFORE_HOST: [&str; 8] =
     ["address", "eai_again", "enotfound", "for", "host", "lookup", "name", "unknownhostexception"];
 
-/// The end of each service's log, by service name. Every line starts with its timestamp.
+/// The end of each log, by the name of its service or schedule. Every line starts with its timestamp.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::apps::app) struct SavedLogs(BTreeMap<String, String>);
 
 impl SavedLogs {
     pub(super) fn is_empty(&self) -> bool {
         self.0.is_empty()
+    }
+
+    pub(in crate::apps::app) fn retain(&mut self, is_needed: impl Fn(&str) -> bool) {
+        self.0.retain(|name, _| is_needed(name));
     }
 
     pub(super) fn services(&self) -> Vec<String> {
@@ -100,7 +106,32 @@ pub fn failed_update_log(files: &Files, service: &str) -> Result<Option<String>,
     Ok(Journal::parse(files)?.failed_logs.0.remove(service))
 }
 
+/// Returns the log of a schedule's last run.
+///
+/// # Errors
+/// The journal in the app's instance files is damaged.
+pub fn schedule_log(files: &Files, schedule: &str) -> Result<Option<String>, Text> {
+    Ok(Journal::parse(files)?.schedule_logs.0.remove(schedule))
+}
+
 impl AppController {
+    /// Adds the log of a scheduled command to a journal that is about to record its result.
+    pub(in crate::apps::app) async fn save_schedule_log(
+        &self,
+        next: &mut Journal,
+        schedule: &str,
+        job: Option<&Container>,
+    ) {
+        let since = job
+            .and_then(|job| job.metadata.creation_timestamp.as_ref())
+            .map_or(Timestamp::UNIX_EPOCH, |it| it.0);
+        let lines = match job {
+            Some(job) => self.read_lines(job, None).await.unwrap_or_default(),
+            None => Vec::new(),
+        };
+        next.schedule_logs.0.insert(schedule.to_owned(), last_lines(&lines, since, MAX_SCHEDULE_BYTES));
+    }
+
     /// Adds the logs to a journal that is about to record the failure or the cancellation of a new version.
     pub(in crate::apps::app) async fn save_failed_logs(&self, next: &mut Journal, observed: &AppObservation) {
         let journal = &observed.updates.journal;
@@ -134,14 +165,18 @@ impl AppController {
         )
     }
 
-    /// An unreadable log becomes one line with the reason, because the rollback has to continue in any case.
     async fn read_log(&self, container: &Container, since: Timestamp) -> Option<(String, Vec<LogLine>)> {
         let service = container.metadata.labels.as_ref()?.get(labels::SERVICE)?;
+        Some((service.clone(), self.read_lines(container, Some(since)).await?))
+    }
+
+    /// An unreadable log becomes one line with the reason, because the result has to be recorded in any case.
+    async fn read_lines(&self, container: &Container, since: Option<Timestamp>) -> Option<Vec<LogLine>> {
         let status = container.status.as_ref()?;
         let node = hearth_meta::node::node_of(&container.metadata);
         let replica = status.replicas.iter().rfind(|replica| replica.node == node);
         let id = status.container_id.as_ref().or(replica.map(|replica| &replica.container_id))?;
-        let options = LogOptions { follow: false, tail: Some(MAX_LINES), since: Some(since) };
+        let options = LogOptions { follow: false, tail: Some(MAX_LINES), since };
         let read = async { self.containers.logs(id, &options).await?.try_collect::<Vec<_>>().await };
         let timed_out = || Err(BackendError::Unavailable("Docker didn't respond in time".into()));
         let lines = self.store.clock().timeout(READ_TIMEOUT, read).await.unwrap_or_else(timed_out);
@@ -152,7 +187,7 @@ impl AppController {
                 text: format!("[Hearth couldn't save this log: {error}]"),
             }]
         };
-        Some((service.clone(), lines.unwrap_or_else(unreadable)))
+        Some(lines.unwrap_or_else(unreadable))
     }
 }
 

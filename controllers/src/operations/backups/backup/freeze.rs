@@ -20,12 +20,16 @@ use crate::apps::app::database_directory;
 use crate::apps::app::databases::{is_job, is_save, is_trial_dump, list_containers};
 use crate::apps::app::freeze::find_dumped_database;
 use crate::apps::app::hold::is_running;
+use crate::apps::app::tasks::Task;
 use crate::hold::Requests;
 use crate::operations::backups::procedure::{Halt, Phase};
 use crate::support::typed::ResourceExt;
 
 /// How long the App controller may take to create the dump jobs.
 const JOB_CREATION_LIMIT: Duration = Duration::from_secs(60);
+
+/// How long the freeze waits for a scheduled command that is running.
+const COMMAND_LIMIT: Duration = Duration::from_mins(5);
 
 /// Whether [`advance`] must run the item's current phase, instead of the code that stops the app.
 pub(super) fn handles_phase(app: &App, item: &ItemStatus) -> bool {
@@ -89,6 +93,10 @@ async fn copy(
     let (store, is_final) = (&phase.home.store, seal.is_some());
     let mut dumps = Vec::new();
     if is_final {
+        // No scheduled command starts in this phase. If one keeps running, the app is stopped instead.
+        let is_command = |it: &Container| Task::of(&it.metadata) == Some(Task::Schedule);
+        let have_ended = || (!list_containers(store, app.uid()).iter().any(is_command)).then_some(());
+        phase.wait_for(COMMAND_LIMIT, have_ended).await;
         if is_busy(store, app, backup) {
             return Err(text!(FreezeAppBusy, "it was busy with an update, a job or another operation").into());
         }

@@ -106,6 +106,8 @@ export interface Endpoints {
   "GET /hearth/v1/namespaces/{namespace}/apps/{name}/oidc": { path: { namespace: string; name: string; }; response: Schemas["OidcClient"]; };
   "POST /hearth/v1/namespaces/{namespace}/apps/{name}/oidc": { path: { namespace: string; name: string; }; body: Schemas["OidcChange"]; response: Schemas["OidcClient"]; };
   "POST /hearth/v1/namespaces/{namespace}/apps/{name}/rollback": { path: { namespace: string; name: string; }; body: Schemas["RollbackOptions"]; response: Schemas["RollbackPlan"]; };
+  "GET /hearth/v1/namespaces/{namespace}/apps/{name}/schedules/{schedule}/logs": { path: { namespace: string; name: string; schedule: string; }; query?: { after?: string; follow?: boolean; head?: number; redact?: boolean; search?: string; since?: string; tail?: number; timestamps?: boolean; until?: string; }; };
+  "POST /hearth/v1/namespaces/{namespace}/apps/{name}/schedules/{schedule}/run": { path: { namespace: string; name: string; schedule: string; }; response: Schemas["RequestedRun"]; };
   "POST /hearth/v1/namespaces/{namespace}/apps/{name}/update": { path: { namespace: string; name: string; }; body: Schemas["UpdateOptions"]; response: Schemas["UpdatePlan"]; };
   "GET /hearth/v1/namespaces/{namespace}/containers/{name}/health": { path: { namespace: string; name: string; }; response: Schemas["HealthOutput"]; };
   "GET /hearth/v1/namespaces/{namespace}/containers/{name}/logs": { path: { namespace: string; name: string; }; query?: { after?: string; follow?: boolean; head?: number; redact?: boolean; search?: string; since?: string; tail?: number; timestamps?: boolean; until?: string; }; };
@@ -644,7 +646,7 @@ export interface Schemas {
   DeviceGrant: {
     /** Whether the app runs without the device while it is unplugged. Defaults to true if the app's package requests such a device without requiring it, and to false otherwise. */
     optional?: boolean;
-    /** Path of a serial, GPU, video, sound, USB or tunnel device, such as `/dev/dri` or `/dev/serial/by-id/NAME`. */
+    /** Path of a serial, GPU, video, sound, USB or tunnel device, such as `/dev/dri` or `/dev/serial/by-id/NAME`. For an NVIDIA GPU, its CDI name, such as `nvidia.com/gpu=0` or `nvidia.com/gpu=all`. */
     path: string;
     /** Name of the service. Defaults to the services that list the device in the compose file, or else to the main service. */
     service?: string;
@@ -1674,6 +1676,8 @@ export interface Schemas {
     | "CertificateRenewal"
     /** Updates an app automatically. */
     | "AppUpdate"
+    /** Runs a command or a restart from an app's `spec.schedules`. */
+    | "AppSchedule"
     /** Installs Hearth and security updates on a machine, and restarts it if needed. */
     | "SystemUpdate"
     /** Checks for a new Hearth version. */
@@ -3151,6 +3155,11 @@ export interface Schemas {
     /** The server's version, if a server ran the checks. */
     version?: string;
   };
+  /** The run that fulfills a request. It may have been due or in progress already. */
+  RequestedRun: {
+    /** The run has finished once `lastRun.number` in the schedule's status has reached this number. */
+    number: number;
+  };
   ResolverNeed:
     /** No Domain is in use, so apps have only `.local` names. */
     | "NoDomain"
@@ -3452,6 +3461,8 @@ export interface Schemas {
     missedWindows: number;
     /** When the job runs next. A time in the past means as soon as possible. For updates, this is the start of the current or next update window. */
     nextRunAt?: string;
+    /** For `AppSchedule`, the name of the app's schedule. */
+    schedule?: string;
     state: Schemas["JobState"];
     /** The object that the job works on; absent for the server's own jobs. */
     subject?: Schemas["ObjectRef"];

@@ -141,7 +141,7 @@ export interface Kinds {
         devices?: {
           /** Whether the app runs without the device while it is unplugged. Defaults to true if the app's package requests such a device without requiring it, and to false otherwise. */
           optional?: boolean | null;
-          /** Path of a serial, GPU, video, sound, USB or tunnel device, such as `/dev/dri` or `/dev/serial/by-id/NAME`. */
+          /** Path of a serial, GPU, video, sound, USB or tunnel device, such as `/dev/dri` or `/dev/serial/by-id/NAME`. For an NVIDIA GPU, its CDI name, such as `nvidia.com/gpu=0` or `nvidia.com/gpu=all`. */
           path: string;
           /** Name of the service. Defaults to the services that list the device in the compose file, or else to the main service. */
           service?: string | null;
@@ -198,6 +198,23 @@ export interface Kinds {
         /** Maximum number of processes and threads. Defaults to 4096. */
         processLimit?: number | null;
       };
+      /** Up to 16 commands and restarts that run on a schedule. Items: A command or a restart that runs on a schedule. It never overlaps itself, and a missed run catches up once. */
+      schedules?: {
+        /** What to run. */
+        action?: "Command" | "Restart";
+        /** The program and its arguments. It runs in a separate container with the service's image, environment variables, data and network, but not its ports, devices or extra capabilities. The image's entrypoint is not used. */
+        command?: string[];
+        /** Name, unique within the app. */
+        name: string;
+        /** Cron expression with five fields, such as `0 2 * * *`, in the server's time zone. Runs must be at least five minutes apart. */
+        schedule: string;
+        /** Name of the service. Defaults to the main service. */
+        service?: string | null;
+        /** How long the command may run before it is stopped, in seconds. Defaults to one hour. */
+        timeoutSeconds?: number | null;
+        /** User to run the command as. Defaults to the service's user. */
+        user?: string | null;
+      }[];
       /** Whether the app needs features that browsers offer only over HTTPS. Its URL then starts with `https`. */
       secureContext?: boolean;
       /** Name in the app's URL, `<slug>.local`. Unique on this server and immutable once set. */
@@ -504,6 +521,32 @@ export interface Kinds {
       restartedFor?: string | null;
       /** Name of the most recently applied Revision. */
       revision?: string | null;
+      /** The last result and the next run of each schedule. Items: Observed state of one schedule. */
+      schedules?: {
+        /** Name of the Container in which the command is running. */
+        container?: string | null;
+        /** The last finished run. */
+        lastRun?: {
+          /** Why it failed. */
+          failure?: string | null;
+          /** `failure` as codes with parameters, for translation. */
+          failureCoded?: {
+            [k: string]: unknown;
+          };
+          /** Time at which it finished. */
+          finishedAt: string;
+          /** Number of the run, starting at 1. */
+          number: number;
+          /** Time at which it started. */
+          startedAt: string;
+        } | null;
+        /** Time at which the last successful run finished. */
+        lastSuccessAt?: string | null;
+        /** Name of the schedule. */
+        name: string;
+        /** Time of the next run. It is in the past while that run is in progress, or is waiting for the app. */
+        nextRunAt?: string | null;
+      }[];
       /** State of each service. Items: Observed state of one service. */
       services?: {
         /** Time at which the job completed. */
@@ -1543,7 +1586,7 @@ export interface Kinds {
         /** Name of a Container in the same namespace. */
         container: string;
       }[];
-      /** Devices that the container may use, as paths under `/dev`. */
+      /** Devices that the container may use, as paths under `/dev` or as CDI names of NVIDIA GPUs. */
       devices?: string[];
       /** What happens when the container is changed outside Hearth. @default "Enforce" */
       driftPolicy?: "Enforce" | "Report";
@@ -1976,6 +2019,8 @@ export interface Kinds {
         /** Time at which the device was last found plugged in or unplugged. */
         since: string;
       }[];
+      /** How often the container was seen to exit because it used too much memory. Kept after the container is replaced. */
+      outOfMemoryKills?: number | null;
       /** Up to ten paths at which the container has data outside its volumes. Items: A path with data that is not in a volume. Hearth copies it to the next container, but does not back it up. */
       outsideData?: {
         /** Whether it is a directory that can become a data directory. A file among the app's program files cannot. */

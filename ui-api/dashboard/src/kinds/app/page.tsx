@@ -34,7 +34,7 @@ import './app.css';
 import '../../ui/tabs.css';
 
 /** A support bundle has nothing from inside an app. */
-const INSIDE: AppTab[] = ['files', 'terminal'];
+const INSIDE: AppTab[] = ['schedules', 'files', 'terminal'];
 const TABS: AppTab[] = ['overview', 'status', 'logs', 'usage', 'updates', 'changes', 'configuration', ...INSIDE];
 
 export default function AppPage() {

@@ -45,7 +45,7 @@ export function ScheduledJobs({ checkedAt }: { checkedAt: number }) {
           </thead>
           <tbody>
             {data.map((job) => (
-              <Row key={`${job.kind} ${job.subject?.namespace} ${job.subject?.name}`} job={job} />
+              <Row key={`${job.kind} ${job.subject?.namespace} ${job.subject?.name} ${job.schedule}`} job={job} />
             ))}
           </tbody>
         </table>
@@ -55,11 +55,12 @@ export function ScheduledJobs({ checkedAt }: { checkedAt: number }) {
 }
 
 function Row({ job }: { job: ScheduledJob }) {
-  const { kind, subject, state, lastSuccessAt, missedWindows } = job;
+  const { kind, subject, schedule, state, lastSuccessAt, missedWindows } = job;
   return (
     <tr>
       <th scope="row">
-        {texts.kinds[kind]} {subject && <span className="soft">({subject.name})</span>}
+        {texts.kinds[kind]}{' '}
+        {subject && <span className="soft">({[subject.name, schedule].filter(Boolean).join(', ')})</span>}
       </th>
       <td data-label={texts.columns.state}>
         <Mark name={MARKS[state]}>{texts.states[state]}</Mark>

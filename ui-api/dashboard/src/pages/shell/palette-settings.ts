@@ -138,6 +138,7 @@ const field = (path: string) => t.form.app[`spec.${path}`]?.label ?? path;
 const appRows = ({ tabs } = t.details, { form, parts } = t.configuration): Record<AppTab, Row[]> => ({
   logs: [[tabs.logs, 'container docker output stdout stderr debug']],
   terminal: [[tabs.terminal, 'shell console docker exec bash tty command']],
+  schedules: [[tabs.schedules, 'cron job scheduled task command restart']],
   status: [[tabs.status, 'containers events health check healthcheck crash']],
   usage: [[tabs.usage, 'cpu memory ram stats']],
   updates: [[tabs.updates, 'version rollback roll back downgrade snapshot']],

@@ -6,6 +6,7 @@ export const details: Translation['details'] = {
     status: 'Status',
     logs: 'Protokolle',
     terminal: 'Terminal',
+    schedules: 'Zeitpläne',
     files: 'Dateien',
     usage: 'Auslastung',
     updates: 'Updates',
@@ -13,6 +14,9 @@ export const details: Translation['details'] = {
     configuration: 'Konfiguration',
   },
   terminal: {
+    oneOff: 'Einmal-Container verwenden',
+    oneOffHint:
+      'Eine temporäre Kopie des Dienstes mit denselben Daten. Sie funktioniert auch, wenn der Dienst gestoppt ist oder ständig abstürzt.',
     open: 'Terminal öffnen',
     close: 'Terminal schließen',
     hint: 'Befehle laufen im Container der App und können ihre Daten ändern. Jede Sitzung wird unter „Änderungen“ vermerkt.',
@@ -177,6 +181,7 @@ export const details: Translation['details'] = {
       'hearth.dev/rollback': 'hat eine frühere Version angefordert',
       'hearth.dev/check-requested-at': 'hat nach einem Update gesucht',
       'hearth.dev/restart-requested-at': 'hat sie neu gestartet',
+      'hearth.dev/requested-runs': 'hat einen Zeitplan ausgeführt',
       'hearth.dev/last-command': 'hat einen Befehl im Container ausgeführt',
       'hearth.dev/last-edit': 'hat eine ihrer Dateien bearbeitet',
     },

@@ -29,6 +29,8 @@ export const issues: Translation['issues'] = {
   blocks: (requests) => `Bis zur Behebung gesperrt: ${requests}.`,
   blocked: { Apps: 'Apps installieren und aktualisieren', Writes: 'Ordner erstellen', Users: 'Benutzer hinzufügen' },
   checks: {
+    'app-schedule':
+      'Öffne den Tab Zeitpläne der App und lies das Log der letzten Ausführung. Behebe die Ursache und wähle dann „Jetzt ausführen“.',
     'app-update':
       'Öffne den Tab Updates der App. Wenn ein Update sein Zeitfenster immer wieder verpasst, verschiebe das Zeitfenster auf eine Zeit, in der der Server läuft.',
     pruning:

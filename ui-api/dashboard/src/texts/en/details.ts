@@ -5,6 +5,7 @@ export const details = {
     status: 'Status',
     logs: 'Logs',
     terminal: 'Terminal',
+    schedules: 'Schedules',
     files: 'Files',
     usage: 'Usage',
     updates: 'Updates',
@@ -12,6 +13,9 @@ export const details = {
     configuration: 'Configuration',
   },
   terminal: {
+    oneOff: 'Use a one-off container',
+    oneOffHint:
+      'A temporary copy of the service with the same data. It works even if the service is stopped or keeps crashing.',
     open: 'Open terminal',
     close: 'Close terminal',
     hint: 'Commands run inside the app’s container and can change its data. Each session is recorded on the Changes tab.',
@@ -176,6 +180,7 @@ export const details = {
       'hearth.dev/rollback': 'requested a rollback',
       'hearth.dev/check-requested-at': 'checked for updates',
       'hearth.dev/restart-requested-at': 'restarted it',
+      'hearth.dev/requested-runs': 'ran a schedule',
       'hearth.dev/last-command': 'ran a command in a container',
       'hearth.dev/last-edit': 'edited an app file',
     },

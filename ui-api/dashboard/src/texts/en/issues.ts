@@ -36,6 +36,8 @@ export const issues = {
   blocked: { Apps: 'installing and updating apps', Writes: 'creating folders', Users: 'adding users' },
   /** What a user can do, by the name of the check that has found the issue. */
   checks: {
+    'app-schedule':
+      'Open the app’s Schedules tab and read the log of the last run. Fix the cause, then choose Run now.',
     'app-update':
       'Open the app’s Updates tab. If an update keeps missing its update window, move the window to a time when the server is on.',
     pruning: 'Fix the cause, then start a backup. If the target refuses deletions, mark it as append-only.',

@@ -6,6 +6,7 @@ export const details: Translation['details'] = {
     status: 'Estado',
     logs: 'Registros',
     terminal: 'Terminal',
+    schedules: 'Tareas',
     files: 'Archivos',
     usage: 'Uso',
     updates: 'Actualizaciones',
@@ -13,6 +14,9 @@ export const details: Translation['details'] = {
     configuration: 'Configuración',
   },
   terminal: {
+    oneOff: 'Usar un contenedor de un solo uso',
+    oneOffHint:
+      'Una copia temporal del servicio con los mismos datos. Funciona aunque el servicio esté detenido o falle una y otra vez.',
     open: 'Abrir un terminal',
     close: 'Cerrar el terminal',
     hint: 'Los comandos se ejecutan en el contenedor de la app y pueden cambiar sus datos. Cada sesión queda registrada en Cambios.',
@@ -177,6 +181,7 @@ export const details: Translation['details'] = {
       'hearth.dev/rollback': 'pidió una versión anterior',
       'hearth.dev/check-requested-at': 'buscó una actualización',
       'hearth.dev/restart-requested-at': 'la reinició',
+      'hearth.dev/requested-runs': 'ejecutó una tarea programada',
       'hearth.dev/last-command': 'ejecutó un comando en un contenedor',
       'hearth.dev/last-edit': 'editó uno de sus archivos',
     },

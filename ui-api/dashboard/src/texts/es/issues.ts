@@ -28,6 +28,8 @@ export const issues: Translation['issues'] = {
   blocks: (requests) => `Hasta que se resuelva, allí no se permite: ${requests}.`,
   blocked: { Apps: 'instalar y actualizar apps', Writes: 'crear carpetas', Users: 'añadir usuarios' },
   checks: {
+    'app-schedule':
+      'Abre la pestaña Tareas de la app y lee el registro de la última ejecución. Corrige la causa y elige Ejecutar ahora.',
     'app-update':
       'Abre la pestaña Actualizaciones de la app. Si una actualización sigue perdiendo su franja de actualización, cámbiala a una hora en la que el servidor esté encendido.',
     pruning:

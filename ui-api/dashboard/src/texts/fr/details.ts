@@ -7,6 +7,7 @@ export const details: Translation['details'] = {
     status: 'État',
     logs: 'Journaux',
     terminal: 'Terminal',
+    schedules: 'Tâches',
     files: 'Fichiers',
     usage: 'Utilisation',
     updates: 'Mises à jour',
@@ -14,6 +15,9 @@ export const details: Translation['details'] = {
     configuration: 'Configuration',
   },
   terminal: {
+    oneOff: 'Utiliser un conteneur éphémère',
+    oneOffHint:
+      'Une copie temporaire du service, avec les mêmes données. Elle fonctionne même si le service est arrêté ou plante sans cesse.',
     open: 'Ouvrir un terminal',
     close: 'Fermer le terminal',
     hint: 'Les commandes s’exécutent dans le conteneur et peuvent modifier les données de l’appli. Chaque session figure dans Modifications.',
@@ -178,6 +182,7 @@ export const details: Translation['details'] = {
       'hearth.dev/rollback': 'a demandé une version précédente',
       'hearth.dev/check-requested-at': 'a cherché une mise à jour',
       'hearth.dev/restart-requested-at': 'l’a redémarrée',
+      'hearth.dev/requested-runs': 'a exécuté une tâche planifiée',
       'hearth.dev/last-command': 'a exécuté une commande dans un conteneur',
       'hearth.dev/last-edit': 'a modifié l’un de ses fichiers',
     },

@@ -33,6 +33,8 @@ export const issues: Translation['issues'] = {
     Users: 'l’ajout d’utilisateurs',
   },
   checks: {
+    'app-schedule':
+      'Ouvrez l’onglet Tâches de l’appli et lisez le journal de la dernière exécution. Corrigez la cause, puis choisissez Exécuter maintenant.',
     'app-update':
       'Ouvrez l’onglet Mises à jour de l’appli. Si une mise à jour manque sans cesse sa plage de mise à jour, déplacez la plage à une heure où le serveur est allumé.',
     pruning:

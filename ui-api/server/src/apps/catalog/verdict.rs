@@ -97,7 +97,6 @@ fn describe_limit(code: &str, app: &str) -> Text {
             text!(LimitNeedsApp, "You need to install {app} and connect the two apps manually.")
         }
         "DockerNotGrantable" => text!(LimitNoDocker, "The app cannot list or start other containers."),
-        "ExpectsNvidia" => text!(LimitNoNvidia, "The app cannot use an NVIDIA GPU."),
         "DeviceNotNamed" | "DeviceNotGrantable" | "DeviceAtOtherPath" | "DevicesByPathOnly" => {
             text!(LimitDevices, "The app may not detect devices connected to the server.")
         }

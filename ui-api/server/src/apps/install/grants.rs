@@ -238,9 +238,9 @@ impl Grants<'_> {
             }
         });
         for path in if is_pattern { found } else { vec![request.path.clone()] } {
-            // The system itself may be on a USB disk.
-            let need =
-                if DeviceClass::of(&path) == Some(DeviceClass::Usb) { Need::Optional } else { request.need };
+            // The system itself may be on a USB disk, and NVIDIA's hooks run as root on the image's files.
+            let is_risky = matches!(DeviceClass::of(&path), Some(DeviceClass::Usb | DeviceClass::Nvidia));
+            let need = if is_risky { Need::Optional } else { request.need };
             let id = format!("device:{path}");
             let warning = if is_optional {
                 text!(RunsWithoutDevice, "The app will run without the device {path} until it is connected.")

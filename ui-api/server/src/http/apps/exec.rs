@@ -1,9 +1,10 @@
 //! `/api/v1/namespaces/NAMESPACE/pods/NAME/exec`: a command in an app, for `hearth exec`, `kubectl exec` and the dashboard.
 //!
-//! `target` decides who may run it and records that, and `channels` carries it over the WebSocket. What fails after the
-//! handshake is reported there, since kubectl answers a refused handshake with another attempt in an older protocol.
+//! `target` decides who may run it and records that, `one_off` provides a temporary container, and `channels` carries it
+//! over the WebSocket. What fails after the handshake is reported there, since kubectl answers a refused handshake with another attempt in an older protocol.
 
 mod channels;
+mod one_off;
 mod target;
 
 use axum::extract::{Path, Request, State};
@@ -22,6 +23,7 @@ use crate::http::kubernetes_views::pods;
 use crate::http::state::ServerAuthorizer;
 use crate::http::websocket::Handshake;
 use channels::Session;
+use one_off::OneOffContainer;
 use target::Target;
 
 /// Some clients send all their input in one message.
@@ -33,6 +35,8 @@ struct ExecOptions {
     container: Option<String>,
     has_stdout: bool,
     has_stderr: bool,
+    /// Runs the command in a temporary copy of the container.
+    is_one_off: bool,
     /// Only asks whether the command could run. A browser cannot read why a WebSocket was refused.
     is_dry_run: bool,
 }
@@ -58,6 +62,7 @@ impl ExecOptions {
             container: values("container").find(|name| !name.is_empty()),
             has_stdout: is("stdout"),
             has_stderr: is("stderr"),
+            is_one_off: is("oneOff"),
             is_dry_run: values("dryRun").next().is_some(),
         })
     }
@@ -74,6 +79,7 @@ pub(super) async fn connect(
     let access = authorizer.authorize(&caller, &right)?;
     let options = ExecOptions::parse(request.uri().query().unwrap_or_default())?;
     let target = Target::find(access, &namespace, &name, options.container.as_deref()).await?;
+    if options.is_one_off { one_off::check(&target) } else { target.check_running() }?;
     let commands = target.commands()?;
     let slot = limits.begin_command(&caller.name).ok_or_else(|| {
         let message = text!(
@@ -97,7 +103,8 @@ pub(super) async fn connect(
     };
     target.record(&options.command).await?;
     let mut response = handshake.accept(MAX_MESSAGE_BYTES, async move |socket| {
-        Session { target, commands, options }.serve(socket).await;
+        let one_off = options.is_one_off.then(|| OneOffContainer::new(&target));
+        Box::pin(Session { target, commands, options, one_off }.serve(socket)).await;
         drop(slot);
     });
     response.headers_mut().insert(SEC_WEBSOCKET_PROTOCOL, HeaderValue::from_static(protocol));

@@ -2,7 +2,7 @@
 import { FitAddon } from '@xterm/addon-fit';
 import { Terminal } from '@xterm/xterm';
 import { useEffect, useRef } from 'react';
-import { openShell } from '../../../api/exec';
+import { openShell, type ShellTarget } from '../../../api/exec';
 import { t } from '../../../texts/texts';
 import { withinPolicy } from './policy';
 import '@xterm/xterm/css/xterm.css';
@@ -12,12 +12,11 @@ const MAX_UNSHOWN_BYTES = 2 * 1024 * 1024;
 const SCROLLBACK_LINES = 5000;
 
 interface ScreenProps {
-  namespace: string;
-  container: string;
+  target: ShellTarget;
   onEnd: (error?: Error) => void;
 }
 
-export default function Screen({ namespace, container, onEnd }: ScreenProps) {
+export default function Screen({ target, onEnd }: ScreenProps) {
   const frame = useRef<HTMLDivElement>(null);
   const ended = useRef(onEnd);
   ended.current = onEnd;
@@ -25,7 +24,7 @@ export default function Screen({ namespace, container, onEnd }: ScreenProps) {
     if (!frame.current) return;
     const terminal = createTerminal(frame.current);
     let unshown = 0;
-    const shell = openShell(namespace, container, {
+    const shell = openShell(target, {
       onOutput(bytes) {
         if (unshown > MAX_UNSHOWN_BYTES) return;
         unshown += bytes.length;
@@ -49,7 +48,7 @@ export default function Screen({ namespace, container, onEnd }: ScreenProps) {
       shell.close();
       terminal.dispose();
     };
-  }, [namespace, container]);
+  }, [target]);
   return (
     <div className="terminal-frame">
       <div ref={frame} />

@@ -1,13 +1,13 @@
 /** A shell in one part of the app. It starts only on request, since each is in the history. */
 
 import { lazy, Suspense, useState } from 'react';
-import { checkShell } from '../../../api/exec';
+import { checkShell, type ShellTarget } from '../../../api/exec';
 import { useRequest } from '../../../components/use-request';
 import { t } from '../../../texts/texts';
 import { Button } from '../../../ui/button';
+import { Tick } from '../../../ui/field';
 import { Failure, Loading } from '../../../ui/states';
 import { useExistingApp } from '../use-app';
-import '../../../ui/field.css';
 import './terminal.css';
 
 const { terminal: texts } = t.details;
@@ -19,9 +19,11 @@ export default function TerminalTab() {
   const parts = (status?.services ?? []).filter(({ type }) => type !== 'Job');
   const [chosen, setChosen] = useState(spec.mainService);
   const part = parts.find(({ name }) => name === chosen) ?? parts[0];
+  const [wantsOneOff, setWantsOneOff] = useState<boolean>();
+  const isOneOff = wantsOneOff ?? (spec.state === 'Stopped' || ['Failed', 'Degraded'].includes(part?.summary ?? ''));
   const [end, setEnd] = useState<{ error?: Error }>();
   const open = useRequest({
-    mutationFn: async (container: string) => checkShell(namespace, container).then(() => container),
+    mutationFn: async (target: ShellTarget) => checkShell(target).then(() => target),
     onMutate: () => setEnd(undefined),
   });
   const isOpen = open.isSuccess && !end;
@@ -45,7 +47,9 @@ export default function TerminalTab() {
         )}
         <Button
           unavailable={!part && texts.noParts}
-          onClick={() => (isOpen ? open.reset() : part && open.mutate(part.container))}
+          onClick={() =>
+            isOpen ? open.reset() : part && open.mutate({ namespace, container: part.container, isOneOff })
+          }
         >
           {isOpen ? texts.close : texts.open}
         </Button>
@@ -53,16 +57,12 @@ export default function TerminalTab() {
           {isOpen ? texts.openHint : end ? texts.ended : texts.hint}
         </span>
       </div>
+      {!isOpen && <Tick label={texts.oneOff} hint={texts.oneOffHint} checked={isOneOff} onChange={setWantsOneOff} />}
       {open.error && <Failure title={texts.failed} error={open.error} />}
       {end?.error && <Failure title={texts.ended} error={end.error} />}
       {open.isSuccess && (
         <Suspense fallback={<Loading lines={8} />}>
-          <Screen
-            key={open.submittedAt}
-            namespace={namespace}
-            container={open.data}
-            onEnd={(error) => setEnd({ error })}
-          />
+          <Screen key={open.submittedAt} target={open.data} onEnd={(error) => setEnd({ error })} />
         </Suspense>
       )}
     </>

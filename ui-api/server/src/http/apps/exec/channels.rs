@@ -19,6 +19,7 @@ use tokio_tungstenite::tungstenite::protocol::frame::coding::CloseCode;
 use tokio_tungstenite::tungstenite::{Error, Message};
 
 use super::ExecOptions;
+use super::one_off::OneOffContainer;
 use super::target::Target;
 use crate::http::websocket::Socket;
 
@@ -32,6 +33,7 @@ pub(super) struct Session {
     pub(super) target: Target,
     pub(super) commands: Arc<dyn Commands>,
     pub(super) options: ExecOptions,
+    pub(super) one_off: Option<OneOffContainer>,
 }
 
 impl Session {
@@ -39,13 +41,14 @@ impl Session {
         let ((mut sink, mut messages), (sender, inputs)) = (socket.split(), mpsc::channel(0));
         // The command ends with this choice, whichever branch is taken.
         let status = tokio::select! { biased;
-            error = self.target.lost() => error.to_value(),
-            () = receive(&mut messages, sender) => return,
-            status = self.run(inputs.boxed(), &mut sink) => match status {
-                Ok(status) => status,
-                Err(_) => return,
-            },
+            error = self.target.lost() => Some(error.to_value()),
+            () = receive(&mut messages, sender) => None,
+            status = self.run(inputs.boxed(), &mut sink) => status.ok(),
         };
+        if let Some(one_off) = &self.one_off {
+            one_off.remove().await;
+        }
+        let Some(status) = status else { return };
         let close = async {
             sink.send(message(STATUS, status.to_string().as_bytes())).await?;
             sink.send(Message::Close(Some(CloseFrame { code: CloseCode::Normal, reason: "".into() }))).await
@@ -62,8 +65,16 @@ impl Session {
 
     /// Returns the status with which the command has ended.
     async fn run(&self, inputs: Inputs, sink: &mut SplitSink<Socket, Message>) -> Result<Value, Error> {
-        let Self { target, commands, options } = self;
-        let mut outputs = match commands.run(&target.id, &options.command, inputs).await {
+        let Self { target, commands, options, one_off } = self;
+        let id = match one_off {
+            Some(one_off) => one_off.start().await,
+            None => Ok(target.id.clone()),
+        };
+        let id = match id {
+            Ok(id) => id,
+            Err(error) => return Ok(error.to_value()),
+        };
+        let mut outputs = match commands.run(&id, &options.command, inputs).await {
             Ok(outputs) => outputs,
             Err(error) => return Ok(failure(&error)),
         };

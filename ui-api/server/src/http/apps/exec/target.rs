@@ -19,9 +19,13 @@ const MAX_PROGRAM_CHARS: usize = 40;
 
 pub(super) struct Target {
     pub(super) inside: InsideApp,
-    container: Arc<Object>,
+    pub(super) container: Arc<Object>,
     /// The ID in Docker.
     pub(super) id: String,
+}
+
+pub(super) fn conflict(message: Text) -> ApiError {
+    ApiError::new(StatusCode::CONFLICT, "Conflict", message)
 }
 
 impl Target {
@@ -47,25 +51,24 @@ impl Target {
         let inside = InsideApp { access, app, work: Work::Command };
         let target = Self { inside, container, id: id.unwrap_or_default() };
         target.inside.check().await?;
-        target.check_state()?;
+        if target.container.spec_of::<Container>().is_some_and(|spec| spec.replicas.is_some()) {
+            return Err(conflict(text!(
+                ReplicasRunNoCommands,
+                "{service} runs as replicas, which do not support running commands",
+                service = pods::container_name(&target.container)
+            )));
+        }
         Ok(target)
     }
 
-    fn check_state(&self) -> Result<(), ApiError> {
-        let conflict = |message: Text| Err(ApiError::new(StatusCode::CONFLICT, "Conflict", message));
+    pub(super) fn check_running(&self) -> Result<(), ApiError> {
         let (service, app) = (pods::container_name(&self.container), self.inside.app.name());
         let status = self.container.status_of::<Container>();
-        if status.is_some_and(|status| !status.replicas.is_empty()) {
-            return conflict(text!(
-                ReplicasRunNoCommands,
-                "{service} runs as replicas, which do not support running commands"
-            ));
-        }
         if self.id.is_empty() || status.and_then(|status| status.state.as_deref()) != Some("running") {
-            return conflict(text!(
-                CommandNeedsRunningService,
-                "{service} is not running; run `hearth why {app}` for details"
-            ));
+            return Err(conflict(text!(
+                ServiceNeedsOneOff,
+                "{service} is not running; use a one-off container, with `hearth run {app} --service {service}`"
+            )));
         }
         self.inside.check_current()
     }

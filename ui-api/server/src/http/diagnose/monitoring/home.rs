@@ -13,7 +13,8 @@ use hearth_api::jobs::{JobState, ScheduledJob};
 use hearth_api::safety::{ItemBackup, ItemSafety, Rating, Safety};
 use hearth_api::usage::{Metric, Period};
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_kinds::{App, BackupTarget, Domain, GitSource};
+use hearth_kinds::{App, BackupTarget, Container, Domain, GitSource};
+use hearth_meta::labels::{APP, SERVICE};
 use hearth_meta::node::MAIN;
 use hearth_meta::{Reason, Summary, Timestamp};
 
@@ -52,6 +53,7 @@ const APP_USAGE: [(Metric, &str, &str); 6] = [
 
 pub(super) async fn add_metrics(text: &mut String, access: &ServerAccess) {
     add_apps(text, access);
+    add_services(text, access);
     add_disks(text, access);
     add_certificates(text, access);
     add_git_sources(text, access);
@@ -119,6 +121,26 @@ fn add_apps(text: &mut String, access: &ServerAccess) {
     }
 }
 
+fn add_services(text: &mut String, access: &ServerAccess) {
+    let (mut restarts, mut kills) = (Vec::new(), Vec::new());
+    for container in access.store().list(&Query::of::<Container>()).items {
+        let label = |name: &str| container.metadata.labels.as_ref()?.get(name).map(String::as_str);
+        let (Some(app), Some(service), Some(status)) =
+            (label(APP), label(SERVICE), container.status_of::<Container>())
+        else {
+            continue;
+        };
+        let namespace = container.metadata.namespace.as_deref().unwrap_or_default();
+        let labels = labels(&[("namespace", namespace), ("app", app), ("service", service)]);
+        restarts.push((labels.clone(), status.restarts.unwrap_or(0)));
+        kills.push((labels, status.out_of_memory_kills.unwrap_or(0)));
+    }
+    let help = "Restarts by Docker after the service has exited";
+    metric(text, "hearth_service_restarts_total", "counter", help, &restarts);
+    let help = "Exits of the service because it used too much memory";
+    metric(text, "hearth_service_oom_kills_total", "counter", help, &kills);
+}
+
 fn state_of(object: &Object) -> &'static str {
     let status = object.common();
     match status.summary {
@@ -174,7 +196,8 @@ fn add_jobs(text: &mut String, jobs: &[ScheduledJob]) {
             ("namespace", named.and_then(|it| it.namespace.as_deref()).unwrap_or_default()),
             ("name", named.map_or("", |it| it.name.as_str())),
         ];
-        groups.entry(labels(&pairs)).or_default().push(job);
+        let schedule = job.schedule.as_deref().map(|name| ("schedule", name));
+        groups.entry(labels(&Vec::from_iter(pairs.into_iter().chain(schedule)))).or_default().push(job);
     }
     let (mut successes, mut runs, mut overdue, mut failing) =
         (Vec::new(), Vec::new(), Vec::new(), Vec::new());

@@ -1,0 +1,26 @@
+/** An app's scheduled commands and restarts. */
+export const schedules = {
+  none: 'No schedules',
+  lead: 'Run a command or restart the app at set times, like a cron job.',
+  add: 'Add a schedule',
+  remove: 'Delete schedule',
+  runNow: 'Run now',
+  running: 'Running',
+  due: 'Waiting for the app to be ready',
+  appStopped: 'Doesn’t run while the app is stopped',
+  succeeded: 'Succeeded',
+  failed: 'Failed',
+  log: 'Log of the last run',
+  name: 'Name',
+  nameHint: 'Lowercase letters, digits and hyphens, such as “nightly-export”.',
+  cron: 'Cron expression',
+  cronHint: 'Minute, hour, day, month and weekday, in the server’s time zone. “0 2 * * *” is 2:00 every night.',
+  action: 'Action',
+  command: 'Command',
+  commandHint:
+    'Runs in a temporary container with the service’s image, variables and data. Connect to services by their names, not by localhost.',
+  service: 'Service',
+  timeout: 'Time limit in minutes',
+  actions: { Command: 'Run a command', Restart: 'Restart the app' },
+  next: (time: string) => `Next run: ${time}`,
+};
