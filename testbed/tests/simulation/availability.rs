@@ -3,7 +3,10 @@
 use std::time::Duration;
 
 use hearth_backends::proxy::ObservedRoute;
+use hearth_engine::{Object, WriteOptions};
 use hearth_fake::{Behaviour, FILMS_UUID};
+use hearth_kinds::route::{RouteMode, Splash};
+use hearth_kinds::{Route, RouteSpec};
 use hearth_meta::labels::{PAUSED_UNTIL, RESTART_REQUESTED_AT};
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};
@@ -58,6 +61,25 @@ fn paused_app_is_available_only_while_it_runs() {
     expect(&mut simulation, "Available");
     simulation.apply(&paused(with(notes(), &json!({ "state": "Stopped" }))));
     expect(&mut simulation, "Available");
+}
+
+#[test]
+fn app_is_available_while_a_pause_keeps_its_route_open() {
+    let mut simulation = install(home(1, &[]), &notes());
+    simulation.apply(&paused(notes()));
+    expect(&mut simulation, "Available");
+    // The App controller may close the Route at the moment when the pause begins.
+    let close = |route: &Object| {
+        let close = |spec: &mut RouteSpec| {
+            (spec.mode, spec.splash, spec.upstream) = (RouteMode::Splash, Some(Splash::Starting), None);
+        };
+        Ok(route.with_spec::<Route>(close).unwrap())
+    };
+    let (route, options) = (key("Route", "notes"), WriteOptions::controller("app"));
+    simulation.block_on(simulation.store().update(&route, &options, close)).unwrap();
+    expect(&mut simulation, "Available");
+    simulation.machine.docker_stop(CONTAINER);
+    expect(&mut simulation, "Unavailable ServiceDown");
 }
 
 #[test]

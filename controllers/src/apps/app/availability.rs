@@ -38,8 +38,10 @@ pub(super) fn decide(desired: &Desired<App>, observed: &AppObservation, status: 
     let is_open = observed.rendering().is_some_and(|rendering| {
         if rendering.has_route() {
             let route = children.route(desired.name());
-            route
-                .is_some_and(|route| is_forwarding(route, status.is_available()) && responds(route, children))
+            route.is_some_and(|route| {
+                is_forwarding(route, status.is_available()) && responds(route, children)
+                    || is_left_open(route, children)
+            })
         } else {
             !observed.updates.journal.keeps_app_closed() && are_services_ready(&rendering, children)
         }
@@ -124,6 +126,20 @@ fn is_forwarding(route: &Route, was_available: bool) -> bool {
             .iter()
             .all(|it| it.field == "spec.hosts" && it.observed.as_ref().is_some_and(keeps_host));
     status.applied || lacks_only_aliases || was_available && status.common.reason == Some(Reason::Applying)
+}
+
+/// Whether a pause has kept a change from the proxy, which therefore still leads to a container that is up.
+fn is_left_open(route: &Route, children: &Children) -> bool {
+    let paused = route.current_status().filter(|status| status.common.reason == Some(Reason::Paused));
+    let mut differences = paused.into_iter().flat_map(|status| &status.common.differences);
+    let Some(action) = differences.find(|it| it.field == "spec.mode").and_then(|it| it.observed.as_ref())
+    else {
+        return false;
+    };
+    children.containers.iter().filter(|container| is_up(container)).any(|container| {
+        let mut addresses = container.status.iter().flat_map(|status| &status.addresses);
+        addresses.any(|address| action.contains(&format!(" {}:", address.ip)))
+    })
 }
 
 /// Whether the container that a Route leads to accepts requests from the proxy.

@@ -95,7 +95,7 @@ pub(super) fn describe_version(app: &ApiObject) -> Option<String> {
         let (name, running) = (status_text::argument(&target), &held.running);
         format!("declare {running} there, or try the declared version again with `hearth upgrade {name}`")
     });
-    Some(format!("{origin} declares {}, but {} is running; {advice}", held.declared, held.running))
+    Some(format!("{origin} declares {}, but {} is installed; {advice}", held.declared, held.running))
 }
 
 fn describe_unapplied(entry: &Unapplied) -> String {

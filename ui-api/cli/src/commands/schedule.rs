@@ -138,7 +138,8 @@ async fn list(target: &Target, client: &Client, out: &Output) -> Outcome {
 }
 
 fn cells(schedule: &Schedule, status: &ScheduleStatus, now: Timestamp) -> Vec<String> {
-    let runs = if schedule.action.is_command() { schedule.command.join(" ") } else { "(restart)".to_owned() };
+    let command = shlex::try_join(schedule.command.iter().map(String::as_str)).unwrap_or_default();
+    let runs = if schedule.action.is_command() { command } else { "(restart)".to_owned() };
     let last = status.last_run.as_ref().map_or("-".to_owned(), |run| {
         let result = if run.failure.is_some() { "Failed" } else { "Succeeded" };
         format!("{result} {} ago", duration::format((now.as_second() - run.finished_at.0.as_second()).max(0)))

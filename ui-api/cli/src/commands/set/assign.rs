@@ -79,7 +79,7 @@ impl Cursor<'_> {
                     Some(key) => format!("[{}]", key.to_uppercase()),
                     None => "[0]".into(),
                 };
-                Err(self.path_error(format!("is a list; select an item, as in {}{example}", self.path)))
+                Err(self.path_error(format!("{0} is a list; select an item, as in {0}{example}", self.path)))
             }
         }
     }

@@ -9,7 +9,7 @@ import { t } from '../../texts/texts';
 import { describeFileChange, findFileChange } from './file-changes';
 
 /** Written by the server itself and of no interest. */
-const IGNORED = ['spec.preferredSlugs'];
+const IGNORED = ['spec.preferredSlugs', 'metadata.annotations[hearth.dev/setup-devices]'];
 
 /** Display names by the name of the account. */
 export type Names = Map<string, string>;
@@ -53,6 +53,7 @@ function actionOf(verb: Change['verb'], all: Difference[]): string {
   const { field, desired } = first;
   if (field === 'spec.state') return desired === 'Stopped' ? texts.stopped : texts.started;
   if (field.includes('paused-until')) return desired ? texts.paused : texts.resumed;
+  if (field.includes('one-off-containers')) return desired ? texts.oneOffStarted : texts.oneOffRemoved;
   if (field.includes('first-steps-done')) return t.home.steps.finished;
   if (field.includes('tile-order')) return t.home.arrange.changed;
   if (field.includes('phone-backup')) return t.photos.backup.changed;

@@ -172,6 +172,8 @@ export const details: Translation['details'] = {
     stopped: 'hat die App gestoppt',
     paused: 'hat die Auto-Reparatur pausiert',
     resumed: 'hat die Auto-Reparatur fortgesetzt',
+    oneOffStarted: 'hat einen Einmal-Container gestartet',
+    oneOffRemoved: 'hat einen Einmal-Container entfernt',
     requests: {
       'hearth.dev/pull-requested-at': 'hat ein Update angefordert',
       'hearth.dev/retry-requested-at': 'hat ein Update erneut versucht',

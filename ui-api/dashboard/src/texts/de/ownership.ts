@@ -22,7 +22,7 @@ export const ownership: Translation['ownership'] = {
     `Hearth wendet ${origin} wieder an. Das kann eine App starten, Benutzern den Zugriff zurückgeben oder eine gelöschte Ressource neu erstellen.`,
   clearFailed: 'Der Override konnte nicht aufgehoben werden',
   version: {
-    differs: (declared, running) => `Die Datei legt ${declared} fest, aber ${running} läuft`,
+    differs: (declared, running) => `Die Datei legt ${declared} fest, aber ${running} ist installiert`,
     rollBack: (declared) => `Rollback auf ${declared}`,
     waiting: 'Diese Änderungen warten auf die zurückgehaltene Version:',
     rollbackHint:

@@ -41,7 +41,7 @@ export const safety: Translation['safety'] = {
   backedUp: (ago) => `Gesichert ${ago}`,
   pair: (label, value) => `${label}: ${value}`,
   listTitle: 'Inhalt der Sicherungen',
-  dataOn: (drives) => `Gespeichert auf: ${drives}`,
+  dataOn: (drives) => `Originaldaten auf: ${drives}`,
   onNas: {
     question: 'Diesen NAS-Ordner sichern?',
     undecided:

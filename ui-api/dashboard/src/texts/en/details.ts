@@ -171,6 +171,8 @@ export const details = {
     stopped: 'stopped it',
     paused: 'paused auto-repair',
     resumed: 'resumed auto-repair',
+    oneOffStarted: 'started a one-off container',
+    oneOffRemoved: 'removed a one-off container',
     requests: {
       'hearth.dev/pull-requested-at': 'requested an update',
       'hearth.dev/retry-requested-at': 'retried an update',

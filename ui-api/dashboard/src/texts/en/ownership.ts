@@ -20,7 +20,7 @@ export const ownership = {
     `Hearth applies ${origin} again. This can start an app, give users their access back or recreate a deleted resource.`,
   clearFailed: 'Couldn’t clear the override',
   version: {
-    differs: (declared: string, running: string) => `The file declares ${declared}, but ${running} is running`,
+    differs: (declared: string, running: string) => `The file declares ${declared}, but ${running} is installed`,
     rollBack: (declared: string) => `Roll back to ${declared}`,
     waiting: 'These changes wait for the version on hold:',
     rollbackHint:

@@ -42,7 +42,7 @@ export const safety = {
   backedUp: (ago: string) => `Backed up ${ago}`,
   pair: (label: string, value: string) => `${label}: ${value}`,
   listTitle: 'Backup contents',
-  dataOn: (drives: string) => `Stored on: ${drives}`,
+  dataOn: (drives: string) => `Original data is on: ${drives}`,
   onNas: {
     question: 'Back up this NAS folder?',
     undecided:

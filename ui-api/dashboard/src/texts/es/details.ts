@@ -172,6 +172,8 @@ export const details: Translation['details'] = {
     stopped: 'la detuvo',
     paused: 'pausó la reparación automática',
     resumed: 'reanudó la reparación automática',
+    oneOffStarted: 'inició un contenedor de un solo uso',
+    oneOffRemoved: 'eliminó un contenedor de un solo uso',
     requests: {
       'hearth.dev/pull-requested-at': 'pidió una actualización',
       'hearth.dev/retry-requested-at': 'reintentó una actualización',

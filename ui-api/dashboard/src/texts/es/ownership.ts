@@ -22,7 +22,7 @@ export const ownership: Translation['ownership'] = {
     `Hearth vuelve a aplicar ${origin}. Esto puede iniciar una app, devolver el acceso a usuarios o volver a crear un recurso eliminado.`,
   clearFailed: 'No se pudo quitar la anulación',
   version: {
-    differs: (declared, running) => `El archivo declara ${declared}, pero se ejecuta ${running}`,
+    differs: (declared, running) => `El archivo declara ${declared}, pero está instalada ${running}`,
     rollBack: (declared) => `Revertir a ${declared}`,
     waiting: 'Estos cambios esperan a la versión retenida:',
     rollbackHint:

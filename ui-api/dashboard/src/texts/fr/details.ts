@@ -173,6 +173,8 @@ export const details: Translation['details'] = {
     stopped: 'a arrêté l’appli',
     paused: 'a suspendu la réparation automatique',
     resumed: 'a repris la réparation automatique',
+    oneOffStarted: 'a démarré un conteneur éphémère',
+    oneOffRemoved: 'a supprimé un conteneur éphémère',
     requests: {
       'hearth.dev/pull-requested-at': 'a demandé une mise à jour',
       'hearth.dev/retry-requested-at': 'a réessayé une mise à jour',

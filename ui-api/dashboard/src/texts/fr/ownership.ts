@@ -23,7 +23,7 @@ export const ownership: Translation['ownership'] = {
     `Hearth applique de nouveau ${origin}. Cela peut démarrer une app, rendre leur accès à des utilisateurs ou recréer une ressource supprimée.`,
   clearFailed: 'Impossible de lever la dérogation',
   version: {
-    differs: (declared, running) => `Le fichier déclare ${declared}, mais ${running} est en cours d’exécution`,
+    differs: (declared, running) => `Le fichier déclare ${declared}, mais ${running} est installée`,
     rollBack: (declared) => `Revenir à ${declared}`,
     waiting: 'Ces modifications attendent la version retenue :',
     rollbackHint:

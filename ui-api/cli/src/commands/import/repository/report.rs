@@ -84,7 +84,7 @@ impl<'a> Row<'a> {
             };
             let members = stack.members.iter().map(|member| member.project.as_str());
             let words = ["hearth", "import", "--running", project].into_iter().chain(members).chain(name);
-            Vec::from_iter(words.chain(app.flags.iter().map(String::as_str)).map(quote)).join(" ")
+            shlex::try_join(words.chain(app.flags.iter().map(String::as_str))).unwrap_or_default()
         });
         let notes = if app.is_some() { notes.as_slice() } else { &[] };
         Self { file: &stack.file, app: app.map(|app| app.name.as_str()), result, reasons, notes, take_over }
@@ -120,11 +120,6 @@ impl<'a> Row<'a> {
         };
         vec![self.file.to_owned(), self.app.unwrap_or("-").to_owned(), result.to_owned(), why]
     }
-}
-
-fn quote(word: &str) -> String {
-    let is_plain = word.chars().all(|it| it.is_ascii_alphanumeric() || "/._-".contains(it));
-    if is_plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }
 }
 
 pub(super) fn print(conversions: &[Conversion], secrets: &[ListedSecret], out: &Output) {
