@@ -75,8 +75,9 @@ fn app_is_available_while_a_pause_keeps_its_route_open() {
         };
         Ok(route.with_spec::<Route>(close).unwrap())
     };
-    let (route, options) = (key("Route", "notes"), WriteOptions::controller("app"));
-    simulation.block_on(simulation.store().update(&route, &options, close)).unwrap();
+    let (store, options) = (simulation.store(), WriteOptions::controller("app"));
+    let task = simulation.spawn(async move { store.update(&key("Route", "notes"), &options, close).await });
+    simulation.join(task).unwrap();
     expect(&mut simulation, "Available");
     simulation.machine.docker_stop(CONTAINER);
     expect(&mut simulation, "Unavailable ServiceDown");
