@@ -14,7 +14,7 @@ const MACHINE_TEXT = {
   'the id of a permission': /\b(folder|port|device|capability):[a-zA-Z]/,
   'an internal word': /\b(uid|lineage|controllers?|\d+ objects)\b/,
   'a time in ISO format': /\d{4}-\d\d-\d\dT/,
-  'a binary unit': /\d\s?[KMGT]iB?\b/,
+  'a size as in a manifest': /\d\s?[KMGT]i\b/,
   'the name of an account': /\bZoe\b/,
   'a missing value': /\b(undefined|NaN|null)\b|\[object /,
 };

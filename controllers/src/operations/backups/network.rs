@@ -103,15 +103,19 @@ pub(super) fn check_folder(store: &Store, item: &str) -> Result<(), Halt> {
         .map_or(Ok(()), |disk| Err(describe_offline_nas(disk).into()))
 }
 
-/// Inspects a Folder and gives its NAS time to wake up, even if the admin mounted the share. It also waits out the last
-/// step of a move, during which the Folder is unusable.
+/// Inspects a Folder and gives its NAS time to wake up, even if the admin mounted the share. It also waits for a new
+/// Folder's directory, and for the last step of a move.
 pub(super) async fn inspect_folder(machine: &BackupContext, folder: &Folder) -> Result<ObservedFolder, Halt> {
     let (reference, subfolders, mut pauses) = (folder_ref(folder), BTreeSet::new(), 0..WAKING_PAUSES);
     loop {
         let observed =
             machine.backends.folders.inspect(&reference, &subfolders).await.map_err(Halt::for_item_only)?;
-        let is_passing = observed.state == FolderState::Unreachable
-            || find_problem(folder, &observed).is_some_and(|it| it.reason == Reason::DependencyNotReady);
+        let is_passing = match find_problem(folder, &observed) {
+            Some(problem) => {
+                observed.state == FolderState::Unreachable || problem.reason == Reason::DependencyNotReady
+            }
+            None => observed.state == FolderState::Absent,
+        };
         if !is_passing || pauses.next().is_none() {
             return Ok(observed);
         }

@@ -68,8 +68,10 @@ export function stateOf(entry: Entry): [MarkName, string] {
   if (entry.received) return entry.received.isAvailable ? ['ready', states.shared] : ['wait', states.unavailable];
   const { summary, reason } = (entry.share ?? entry.source)?.status ?? {};
   const isAvailable = entry.share ? entry.share.status?.available : summary === 'Ready';
-  if (isAvailable && isPrivate(entry)) return ['ready', states.private];
-  if (isAvailable) return isShared(entry) ? ['ready', states.shared] : ['stopped', states.unshared];
+  // A share that was changed outside Hearth still opens.
+  const isFine = isAvailable && summary !== 'NeedsYou' && summary !== 'Degraded';
+  if (isFine && isPrivate(entry)) return ['ready', states.private];
+  if (isFine) return isShared(entry) ? ['ready', states.shared] : ['stopped', states.unshared];
   if (!reason || summary === 'Progressing' || summary === 'Removing' || reason === 'DependencyNotReady')
     return ['busy', states.busy];
   if (reason === 'FolderMissing') return ['wait', states.missing];
