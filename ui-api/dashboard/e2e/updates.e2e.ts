@@ -218,6 +218,7 @@ test('settings are saved, and Home reports an automatic update', LONG, async ({ 
       spec: { data: [{ path: './photos', class: 'Cache' }], imagePullSecrets: [{ name: 'diary-registry-docker-io' }] },
     });
 
+  await server.cli('set', 'app/diary', 'updates.minimumAgeDays=0');
   await publish(server, 'diary');
   await page.goto('/updates');
   await press(t.update.check.action);
