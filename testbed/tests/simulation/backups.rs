@@ -142,6 +142,13 @@ fn read_state(simulation: &Running, app: &str) -> (String, char) {
 fn watch(simulation: &mut Running) {
     simulation.checker = Some(Box::new(|observation| {
         let is_critical = matches!(observation.operation, Operation::Call(Op::RunTransfer, work) if ["seal", "exchange"].contains(&work.as_str()));
+        // A full server restore starts each app while it restores the next.
+        let is_of_other_app = || {
+            let restores = observation.store.all_of::<hearth_kinds::Restore>();
+            let mut items = restores.iter().filter_map(|it| it.status.as_ref()?.run.current());
+            items.any(|(_, current)| current.item == "app/wiki")
+        };
+        let is_critical = is_critical && !is_of_other_app();
         let mut running = all_containers(observation.machine).into_iter().filter(|it| it.state.running);
         running
             .find(|it| is_critical && it.name.contains("ledger"))

@@ -343,7 +343,8 @@ fn file_written_after_the_last_check_stops_the_move() {
 #[test]
 #[ignore = "long"]
 fn long_failed_move_keeps_the_copy_of_a_host_network_app() {
-    let mut story = Story::new(1, small(&json!({ "permissions": { "hostNetwork": true } })));
+    let mut story =
+        Story::new(1, small(&json!({ "mainPort": 8080, "permissions": { "hostNetwork": true } })));
     let cellar = story.simulation.machine_of("cellar");
     cellar.set_behaviour(WEB, Behaviour::Unhealthy);
     story.send_to("cellar");

@@ -10,8 +10,6 @@ const EXAMPLES = readFileSync(`${import.meta.dirname}/reasons.jsonl`, 'utf8')
   .trim()
   .split('\n');
 
-const OTHER_APPS: Record<string, string> = { immich: 'Immich', minecraft: 'Minecraft' };
-
 const TITLES_WITH_MACHINE: Record<string, string> = {
   ApprovalOnMachine: t.machines.on(t.issues.titled('Jellyfin', defined(t.reasons.ApprovalOnMachine?.state)), 'attic'),
   MachineUnreachable: t.machines.doesNotAnswer('attic'),
@@ -38,7 +36,7 @@ async function expectOneClickFromHome(page: Page, examples: string[]): Promise<v
     const words = t.reasons[reason];
     if (!words) throw new Error(`${reason} has no words`);
     const isOfFolder = issue?.affected[0]?.object.kind === 'Folder';
-    const app = OTHER_APPS[issue?.affected[0]?.object.name ?? ''] ?? 'Jellyfin';
+    const app = issue?.affected[0]?.object.name === 'immich' ? 'Immich' : 'Jellyfin';
     const subject = issue?.cause?.object.kind === 'Disk' ? 'tank' : isOfFolder ? 'Media' : app;
     const name = issue?.affected.length === 0 ? 'Household' : subject;
     const usual = issue ? (words.title?.(name) ?? `${name} ${words.state}`) : 'Setting up Jellyfin';

@@ -78,7 +78,7 @@ struct FileSettings {
     log: Option<String>,
 }
 
-/// The time zone of the apps' schedules. It is no setting; only simulations change it.
+/// The time zone of the apps' schedules. Users cannot set it; only simulations change it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ScheduleZone {
     Machine,

@@ -38,7 +38,7 @@ pub enum AppStep {
     Decide(Box<Journal>),
     /// Saves the journal with the result of a hook.
     RecordHook(Box<Journal>),
-    /// Saves the journal with the schedules that the spec has.
+    /// Saves the journal with a record for each schedule in the spec.
     RecordSchedules(Box<Journal>),
     /// Saves the journal with the result of a schedule's run, and with the log of the Container `job`.
     RecordRun { journal: Box<Journal>, schedule: String, job: Option<String> },

@@ -74,9 +74,9 @@ const DECISIONS: &[Decision] = &[
         labels: &[labels::PACKAGE],
         annotations: &[
             labels::LAST_COMMAND,
-            labels::ONE_OFF_CONTAINERS,
             labels::LAST_EDIT,
             labels::MIGRATION_REQUESTED_AT,
+            labels::ONE_OFF_CONTAINERS,
             labels::PACKAGE_DIGEST,
             labels::PACKAGE_ORIGIN,
             labels::PACKAGE_VERSION,

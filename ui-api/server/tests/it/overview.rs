@@ -647,7 +647,7 @@ fn problem_counts_once_as_issue_or_as_check() {
 }
 
 fn with_open_port() -> Value {
-    let mut app = object("App", "minecraft", "Ready", "InSync");
+    let mut app = object("App", "jellyfin", "Ready", "InSync");
     app["metadata"]["annotations"] = json!({ hearth_meta::labels::OPEN_PORTS: "25565/tcp" });
     app
 }

@@ -103,7 +103,6 @@ fn expand(pattern: &str) -> io::Result<BTreeSet<PathBuf>> {
     Ok(paths)
 }
 
-/// Like Docker, this follows a link to a device, but none inside a directory.
 /// A GPU counts only if all of its device nodes exist, which they don't until its driver is loaded.
 fn find_gpus(pattern: &str) -> io::Result<Vec<Device>> {
     let mut gpus = BTreeMap::new();
@@ -128,6 +127,7 @@ fn find_gpus(pattern: &str) -> io::Result<Vec<Device>> {
     Ok(found)
 }
 
+/// Like Docker, this follows a link to a device, but none inside a directory.
 fn find_device(path: &Path) -> io::Result<Option<Device>> {
     let mut nodes = Vec::new();
     collect_nodes(path, fs::metadata(path), &mut nodes)?;

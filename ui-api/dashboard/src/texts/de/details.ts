@@ -183,7 +183,7 @@ export const details: Translation['details'] = {
       'hearth.dev/rollback': 'hat eine frühere Version angefordert',
       'hearth.dev/check-requested-at': 'hat nach einem Update gesucht',
       'hearth.dev/restart-requested-at': 'hat sie neu gestartet',
-      'hearth.dev/requested-runs': 'hat einen Zeitplan ausgeführt',
+      'hearth.dev/requested-runs': 'hat die Ausführung eines Zeitplans angefordert',
       'hearth.dev/last-command': 'hat einen Befehl im Container ausgeführt',
       'hearth.dev/last-edit': 'hat eine ihrer Dateien bearbeitet',
     },

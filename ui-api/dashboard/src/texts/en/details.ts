@@ -182,7 +182,7 @@ export const details = {
       'hearth.dev/rollback': 'requested a rollback',
       'hearth.dev/check-requested-at': 'checked for updates',
       'hearth.dev/restart-requested-at': 'restarted it',
-      'hearth.dev/requested-runs': 'ran a schedule',
+      'hearth.dev/requested-runs': 'requested a run of a schedule',
       'hearth.dev/last-command': 'ran a command in a container',
       'hearth.dev/last-edit': 'edited an app file',
     },

@@ -183,7 +183,7 @@ export const details: Translation['details'] = {
       'hearth.dev/rollback': 'pidió una versión anterior',
       'hearth.dev/check-requested-at': 'buscó una actualización',
       'hearth.dev/restart-requested-at': 'la reinició',
-      'hearth.dev/requested-runs': 'ejecutó una tarea programada',
+      'hearth.dev/requested-runs': 'solicitó ejecutar una tarea programada',
       'hearth.dev/last-command': 'ejecutó un comando en un contenedor',
       'hearth.dev/last-edit': 'editó uno de sus archivos',
     },

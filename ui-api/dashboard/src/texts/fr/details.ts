@@ -184,7 +184,7 @@ export const details: Translation['details'] = {
       'hearth.dev/rollback': 'a demandé une version précédente',
       'hearth.dev/check-requested-at': 'a cherché une mise à jour',
       'hearth.dev/restart-requested-at': 'l’a redémarrée',
-      'hearth.dev/requested-runs': 'a exécuté une tâche planifiée',
+      'hearth.dev/requested-runs': 'a demandé l’exécution d’une tâche planifiée',
       'hearth.dev/last-command': 'a exécuté une commande dans un conteneur',
       'hearth.dev/last-edit': 'a modifié l’un de ses fichiers',
     },

@@ -1,7 +1,8 @@
 //! `/api/v1/namespaces/NAMESPACE/pods/NAME/exec`: a command in an app, for `hearth exec`, `kubectl exec` and the dashboard.
 //!
 //! `target` decides who may run it and records that, `one_off` provides a temporary container, and `channels` carries it
-//! over the WebSocket. What fails after the handshake is reported there, since kubectl answers a refused handshake with another attempt in an older protocol.
+//! over the WebSocket. What fails after the handshake is reported there, since kubectl answers a refused handshake
+//! with another attempt in an older protocol.
 
 mod channels;
 mod one_off;
