@@ -26,7 +26,7 @@ pub mod recycling;
 
 pub use arrivals::{LatestArrival, is_photo_or_video};
 pub use items::{ItemLocation, ItemSearch};
-pub use listing::{Listing, Order, Page};
+pub use listing::{Listing, Order, Page, Position};
 pub use path::{FilePath, MAX_NAME_BYTES, TRASH, UPLOADS};
 pub use pictures::{MAX_PHOTO_BYTES, PICTURE_PROGRAMS, PictureRequest, Program, Rendition, not_decoded};
 

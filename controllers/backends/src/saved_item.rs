@@ -146,9 +146,10 @@ impl Series {
     /// Whether it contains the snapshot with this label and date.
     pub fn matches(&self, label: &ItemLabel, time: &Time) -> bool {
         let is_same_object = match &label.uid {
+            // An app keeps its UID when it is renamed.
             Some(_) => label.uid == self.uid,
-            None => self.since.as_ref().is_none_or(|since| since <= time),
+            None => label.item == self.item && self.since.as_ref().is_none_or(|since| since <= time),
         };
-        label.home == self.home && label.item == self.item && is_same_object
+        label.home == self.home && is_same_object
     }
 }

@@ -168,7 +168,8 @@ impl Controller for SnapshotController {
 
     fn watches(&self) -> Watches {
         let of_app = |app: &Object, store: &Store| {
-            store.keys_where::<Snapshot>(app.metadata.namespace.as_deref(), |it| it.spec.app == app.name())
+            store
+                .keys_where::<Snapshot>(app.metadata.namespace.as_deref(), |it| it.spec.instance == app.uid())
         };
         let source = |snapshot: &Object, _: &Store| {
             let namespace = snapshot.metadata.namespace.as_deref().unwrap_or_default();
@@ -204,7 +205,10 @@ impl Controller for SnapshotController {
 
     async fn observe(&self, desired: &Desired<Snapshot>) -> Result<SnapshotObservation, Unavailable> {
         let state = self.snapshots.inspect(&id(desired)).await.map_err(unavailable)?;
-        let app_key = Key::of::<App>(desired.namespace(), &desired.object.spec.app);
+        // The app may have been renamed since.
+        let app_key = self.store.by_uid(&desired.object.spec.instance).map(|app| app.key());
+        let app_key =
+            app_key.unwrap_or_else(|| Key::of::<App>(desired.namespace(), &desired.object.spec.app));
         let app = self
             .store
             .get(&app_key)

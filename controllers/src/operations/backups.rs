@@ -43,6 +43,7 @@ pub mod personal;
 mod procedure;
 pub mod recovery;
 mod joined_transfer;
+mod renamed;
 mod restore;
 pub mod sources;
 mod target;
@@ -53,6 +54,7 @@ pub use joined::find_outage;
 pub use lost::{LostItem, list_lost};
 pub use network::{Inclusion, find_inclusion};
 use procedure::RunOperation;
+pub use renamed::list_saved;
 pub use restore::{check_restore, list_saved_items, measure_space};
 pub use target::describe_findings;
 

@@ -207,6 +207,21 @@ impl Store {
         self.write(Write::ReplaceUid { key, from, to, change: Arc::new(change) }, options).await
     }
 
+    /// Edits an object and gives it another name, atomically. It keeps its UID and its status, and gets a new generation.
+    ///
+    /// # Errors
+    /// [`WriteError::NotFound`] unless the object has this UID, or [`WriteError::AlreadyExists`] if the name is taken.
+    pub async fn rename(
+        &self,
+        (key, uid): (&Key, &str),
+        to: &str,
+        options: &WriteOptions,
+        change: impl Fn(&Object) -> Result<Object, WriteError> + Send + Sync + 'static,
+    ) -> Result<Arc<Object>, WriteError> {
+        let (key, uid, to) = (key.clone(), uid.to_owned(), to.to_owned());
+        self.write(Write::Rename { key, uid, to, change: Arc::new(change) }, options).await
+    }
+
     /// Releases a reserved UID: the external resources of its object are orphans from now on.
     ///
     /// # Errors

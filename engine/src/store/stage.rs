@@ -28,6 +28,7 @@ mod members;
 mod mirror;
 mod overrides;
 mod placement;
+mod rename;
 mod restore;
 mod write;
 
@@ -115,6 +116,7 @@ impl<'a> Stage<'a> {
             Write::ReplaceUid { key, from, to, change } => {
                 self.replace_uid(&key, (&from, &to), &change, options)
             }
+            Write::Rename { key, uid, to, change } => self.rename((&key, &uid), to, &change, options),
             Write::UpdateStatus { key, change } => self.update_status(&key, change, options),
             Write::AssignNode { key, uid, node } => self.assign_node((&key, &uid), &node, options),
             Write::Delete { deletion, policy } => self.delete(&deletion, policy, options),

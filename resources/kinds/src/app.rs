@@ -38,6 +38,7 @@ pub(crate) mod reach;
 mod members;
 mod oidc;
 mod pages;
+mod renames;
 mod replicas;
 mod schedules;
 mod slug;
@@ -298,7 +299,8 @@ impl Kind for App {
     const PLACEMENT: Placement = Placement::Server;
     const LOCALITY: Locality = Locality::Placed;
     const GATE: Option<Gate> = Some(|new, old, list| {
-        disk::gates::check_app(new, old, list)
+        renames::check_new(new, old, list)
+            .or_else(|| disk::gates::check_app(new, old, list))
             .or_else(|| crate::placement::check_app(new, old, list))
             .or_else(|| gates::check_app(new, old, list))
             .or_else(|| reach::check_annotations(new))
@@ -368,7 +370,7 @@ pub fn validate(new: &App, old: Option<&App>) -> Vec<Problem> {
     {
         problems.push(Problem::new(
             "spec.slug",
-            format!("is immutable ({before:?}); delete the app and create it again to change it"),
+            format!("is immutable ({before:?}); to change the app's URL, set spec.localName"),
         ));
     }
     for (index, slug) in spec.preferred_slugs.iter().enumerate() {

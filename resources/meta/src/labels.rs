@@ -128,7 +128,10 @@ pub const FORMERLY_DECLARED: &str = "hearth.dev/formerly-declared";
 
 /// Annotation on the BackupTarget from which a server was restored: the name that the backed-up server had for the same
 /// repository. A manifest with that name declares this target.
+/// On an App, it is the name that the app had before it was last renamed.
 pub const FORMER_NAME: &str = "hearth.dev/former-name";
+/// Annotation on an App in a manifest: the earlier name of the app, which is renamed instead of being replaced.
+pub const RENAMED_FROM: &str = "hearth.dev/renamed-from";
 /// Annotation on a User that the setup page created.
 pub const CREATED_BY_SETUP: &str = "hearth.dev/created-by-setup";
 /// Annotation: requests a reconcile now. Any new value triggers it.

@@ -1,50 +1,14 @@
 /** Real Gitea with PostgreSQL runs under Docker Compose, moves into Hearth despite kills, and leaves again. */
-import { realpathSync } from 'node:fs';
 import { approve } from '../../../ui-api/dashboard/e2e/approve';
 import { expect, test } from '../../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, open, passwordOf, press, signIn } from '../../../ui-api/dashboard/e2e/household';
 import { t } from '../../../ui-api/dashboard/e2e/texts';
 import type { Box } from '../support/box';
 import { AGENT_PID, timed, withBoxes } from '../support/home';
-import { addressOf, curl, eventually, type Home, provideImage, quote, setUpHome } from '../support/real-apps/home';
+import { dump, HAS_COMPOSE, provideCompose, running, startProject } from '../support/real-apps/compose-project';
+import { curl, eventually, provideImage, quote, setUpHome } from '../support/real-apps/home';
 
-const { HEARTH_TEST_REAL_APPS, HEARTH_COMPOSE_PROGRAM = '' } = process.env;
-const PROJECT = '/opt/forge';
-const ACCOUNT = 'anna:chosen-by-anna';
 const IMPORT = 'hearth import --running forge --yes';
-
-const FILES = {
-  'compose.yaml': `services:
-  server:
-    image: gitea/gitea:1.25.4-rootless
-    restart: always
-    depends_on:
-      db: { condition: service_healthy }
-    environment:
-      GITEA__database__DB_TYPE: postgres
-      GITEA__database__HOST: db:5432
-      GITEA__database__NAME: gitea
-      GITEA__database__USER: gitea
-      GITEA__database__PASSWD: \${DB_PASSWORD}
-      GITEA__security__INSTALL_LOCK: "true"
-    volumes: [./data:/var/lib/gitea]
-  db:
-    image: postgres:17
-    restart: unless-stopped
-    environment: { POSTGRES_USER: gitea, POSTGRES_PASSWORD_FILE: /run/secrets/password }
-    secrets: [password]
-    volumes: [rows:/var/lib/postgresql/data]
-    healthcheck: { test: "pg_isready -h 127.0.0.1 -U gitea", interval: 2s, retries: 60 }
-volumes: { rows: {} }
-secrets:
-  password: { file: ./password }`,
-  'compose.override.yaml': `services:
-  server:
-    ports: ["3030:3000"]
-    environment: { GITEA__ui__EXPLORE_PAGING_NUM: "7", GITEA__api__MAX_RESPONSE_ITEMS: "77" }`,
-  '.env': "DB_PASSWORD='s3cr$t word'",
-  password: 's3cr$t word',
-};
 
 /** This image of the tests also has the commands of BusyBox. */
 const BUSYBOX = 'valkey/valkey:8';
@@ -74,7 +38,7 @@ const KILLS: [string, string, (server: Box) => Promise<unknown>][] = [
   ['Copying', 'true', (server) => server.cut().then(server.boot)],
 ];
 
-test.skip(!HEARTH_TEST_REAL_APPS || !HEARTH_COMPOSE_PROGRAM, 'needs the programs of `testbed/test --box` or `--long`');
+test.skip(!HAS_COMPOSE, 'needs the programs of `testbed/test --box` or `--long`');
 test.describe.configure({ timeout: 20 * 60_000 });
 
 test(
@@ -186,51 +150,3 @@ test('apps behind a VPN and from CasaOS move in', { tag: ['@real', '@box', '@lon
     });
   }),
 );
-
-/** Every row, as a statement. Gitea rewrites the excluded tables at each start. */
-async function dump(server: Box): Promise<string[]> {
-  const text = await server.run(`docker exec $(docker ps --quiet --filter name=forge-db) \\
-    pg_dump --username gitea --data-only --inserts --exclude-table '(app_state|system_setting)' gitea`);
-  const rows = text.split('\n').filter((line) => line.startsWith('INSERT'));
-  expect(rows.length).toBeGreaterThan(60);
-  return rows;
-}
-
-async function provideCompose(server: Box): Promise<void> {
-  await server.copy(realpathSync(HEARTH_COMPOSE_PROGRAM), '/usr/local/bin/docker-compose');
-  await server.run('chmod +x /usr/local/bin/docker-compose');
-}
-
-/** Who has started each running container of Gitea and its database. */
-async function running(server: Box): Promise<string[]> {
-  const names = await server.run("docker ps --filter name=forge --format '{{.Names}}'");
-  return names.split('\n').map((name) => (name.startsWith('hearth') ? 'hearth' : 'compose'));
-}
-
-async function startProject({ server, laptop }: Home) {
-  await provideImage(server, 'gitea', 1, 'gitea/gitea:1.25.4-rootless');
-  await provideImage(server, 'postgres', 1, 'postgres:17');
-  await provideCompose(server);
-  const writes = Object.entries(FILES).map(([name, text]) => `printf '%s\\n' ${quote(text)} >${name}`);
-  await server.run(`install -d -o 1000 -g 1000 ${PROJECT}/data; cd ${PROJECT}
-    ${writes.join('\n')}
-    docker-compose up --detach`);
-  const address = await addressOf(server);
-  const api = async (path: string, ...words: string[]) =>
-    JSON.parse(await curl(laptop, '--user', ACCOUNT, ...words, `http://${address}:3030/api/v1/${path}`));
-  const addIssue = (title: string) => api('repos/anna/notes/issues', '--json', JSON.stringify({ title }));
-  await eventually(() => curl(laptop, `http://${address}:3030/api/healthz`));
-  await server.run(`docker exec forge-server-1 gitea admin user create --admin --email anna@example.com \
-    --username ${ACCOUNT.replace(':', ' --password ')} --must-change-password=false`);
-  await api('user/repos', '--json', JSON.stringify({ name: 'notes', auto_init: true, readme: 'Default' }));
-  for (let number = 1; number <= 20; number++) await addIssue(`Issue ${number}`);
-  /** The issues are in the database, and the file is in Git. */
-  const rows = async () => {
-    const issues: { id: number; title: string }[] = await api('repos/anna/notes/issues?limit=50');
-    return JSON.stringify([
-      issues.map(({ id, title }) => [id, title]),
-      (await api('repos/anna/notes/contents/README.md')).sha,
-    ]);
-  };
-  return { api, addIssue, rows };
-}

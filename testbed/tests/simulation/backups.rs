@@ -34,6 +34,7 @@ mod network;
 mod new_machine;
 mod pruning;
 mod removed_apps;
+mod renames;
 mod repairs;
 mod retention;
 mod revoked;

@@ -88,6 +88,9 @@ pub enum FilePreview {
 #[serde(rename_all = "camelCase")]
 pub struct FilePage {
     pub items: Vec<FileEntry>,
+    /// Pass this as `after` to get the next page. The last page has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
     pub total: usize,
     /// The number of entries that are not listed: symlinks, special files and names that are not valid UTF-8.
     pub skipped: usize,
@@ -245,8 +248,10 @@ pub struct FileListQuery {
     pub path: String,
     /// Whether the path is in the recycle bin.
     pub trash: bool,
+    /// The previous page's `next`. Unlike with `offset`, files that are added or removed meanwhile shift no others.
+    pub after: Option<String>,
     pub offset: usize,
-    /// The page size, 100 by default. A search is neither paged nor sorted.
+    /// The page size, 100 by default and at most 16,000. A search is neither paged nor sorted.
     pub limit: Option<usize>,
     pub order: FileOrder,
     pub descending: bool,

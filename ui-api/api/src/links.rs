@@ -111,6 +111,8 @@ pub struct LinkVisit {
 pub struct VisitListQuery {
     /// Relative to the linked folder.
     pub path: String,
+    /// The previous page's `next`.
+    pub after: Option<String>,
     pub offset: usize,
 }
 

@@ -156,3 +156,14 @@ pub struct ImageChange {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
 }
+
+/// The request to rename an app.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct RenameOptions {
+    /// The new name.
+    pub to: String,
+    /// Only checks whether the app can be renamed.
+    #[serde(default)]
+    pub dry_run: bool,
+}

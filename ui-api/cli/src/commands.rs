@@ -67,6 +67,7 @@ mod pause;
 mod power;
 mod add_volume;
 mod reconcile;
+mod rename;
 mod rollback;
 mod schedule;
 mod schema;
@@ -210,6 +211,7 @@ impl Command {
                     | Delete(_)
                     | Install(_)
                     | Remote::Move(_)
+                    | Remote::Rename(_)
                     | Remote::Restart(_)
                     | Rollback(_)
                     | Remote::Scale(_)
@@ -264,6 +266,7 @@ enum Remote {
     Export(export::Export),
     Install(install::Install),
     ConfirmSetup(confirm_setup::ConfirmSetup),
+    Rename(rename::Rename),
     Catalog(catalog::Catalog),
     Search(search::Search),
     Oidc(oidc::Oidc),
@@ -437,6 +440,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Uninstall(args) => install::uninstall(args, client, out).await,
         Remote::Catalog(args) => catalog::run(args, client, out).await,
         Remote::Search(args) => search::run(args, client, out).await,
+        Remote::Rename(args) => rename::run(args, client, out).await,
         Remote::ConfirmSetup(args) => confirm_setup::run(args, client, out).await,
         Remote::Oidc(args) => oidc::run(args, client, out).await,
         Remote::Start(args) => power::run(args, "Running", client, out).await,

@@ -11,7 +11,7 @@ use hearth_backends::restore_space::RequiredSpace;
 use hearth_backends::saved_item::{SavedItem, is_future};
 use hearth_backends::{BackendError, Repositories};
 use hearth_controllers::operations::backups::{
-    check_restore, find_target, list_saved_items, measure_space, request_reconcile,
+    check_restore, find_target, list_saved, list_saved_items, measure_space, request_reconcile,
 };
 use hearth_controllers::support::machines::Machines;
 use hearth_engine::{Key, Store};
@@ -69,7 +69,7 @@ impl OpenTarget {
     /// The backups of one item, or of all items, oldest first.
     pub(crate) async fn list_items(&self, only: Option<&str>) -> Result<Vec<SavedItem>, BackendError> {
         let _turn = READERS.acquire().await;
-        let items = self.repositories.list_of(&self.target, only).await?;
+        let items = list_saved(&self.store, &*self.repositories, &self.target, only).await?;
         self.report_missing(only, &items).await;
         Ok(items)
     }

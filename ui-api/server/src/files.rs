@@ -11,7 +11,7 @@ use std::sync::Arc;
 use axum::http::StatusCode;
 use futures::{Stream, StreamExt as _};
 use hearth_backends::files::recycling::BIN_FULL;
-use hearth_backends::files::{BLOCK_BYTES, Block, DISK_FULL, FileRef, FileTop};
+use hearth_backends::files::{BLOCK_BYTES, Block, DISK_FULL, FileRef, FileTop, Listing, Page};
 use hearth_backends::folders::FolderRef;
 use hearth_backends::{BackendError, Backends, Files};
 use hearth_engine::{Key, Object, Query, Store};
@@ -62,6 +62,25 @@ pub(crate) fn refusal(error: BackendError) -> ApiError {
         _ => (StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable"),
     };
     ApiError::new(status, reason, Text::detail(error.message()))
+}
+
+/// Lists a whole directory by name, or returns `None` if it doesn't exist. If its `total` is above `limit`, the listing is
+/// incomplete.
+pub(crate) async fn list_all(
+    files: &dyn Files,
+    at: &FileRef,
+    limit: usize,
+) -> Result<Option<Listing>, BackendError> {
+    let (mut entries, mut after) = (Vec::new(), None);
+    loop {
+        let page = Page { after, limit: Page::MAX_ENTRIES, ..Page::default() };
+        let Some(mut part) = files.list(at, page).await? else { return Ok(None) };
+        entries.append(&mut part.entries);
+        after = part.next.take().filter(|_| part.total <= limit);
+        if after.is_none() {
+            return Ok(Some(Listing { entries, ..part }));
+        }
+    }
 }
 
 /// A range of a file. The next block is read while one is sent.

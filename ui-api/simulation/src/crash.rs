@@ -19,7 +19,7 @@ use super::snapshot::{Snapshot, differences};
 use super::{ErrorKind, Simulation, SimulationError};
 
 /// Writes of a whole state, whose number depends on how many changes each of them contains.
-const BATCHED: &[&str] = &["write proxy", "reset proxy", "set holds", "save files"];
+const BATCHED: &[&str] = &["write proxy", "reset proxy", "set holds", "save files", "write lan block"];
 /// Writes that are repeated until the network and the container exist. Repeating them is harmless.
 const RETRIED: &[&str] = &["connect network", "disconnect network"];
 const RETRIES_PER_CRASH: u64 = 6;
@@ -69,7 +69,7 @@ impl Change {
     }
 
     /// A task that writes objects, and that is safe to repeat after a crash.
-    pub(crate) fn task(
+    pub fn task(
         objects: usize,
         task: impl Fn(Store) -> BoxFuture<'static, Result<(), WriteError>> + 'static,
     ) -> Self {

@@ -243,10 +243,10 @@ impl Machine {
 impl Files for Machine {
     async fn list(&self, at: &FileRef, page: Page) -> Result<Option<Listing>, BackendError> {
         self.read_files(at, |folders, path| {
-            Ok(folders.describe(path, "").filter(|it| it.is_directory).map(|_| {
-                let entries = folders.visible(path, |below| !below.contains('/'));
-                Listing { total: entries.len(), entries: page.select(entries), skipped: 0 }
-            }))
+            Ok(folders
+                .describe(path, "")
+                .filter(|it| it.is_directory)
+                .map(|_| page.select(folders.visible(path, |below| !below.contains('/')).into())))
         })
     }
 

@@ -50,7 +50,8 @@ impl Mirror {
     /// One older object shows that the whole store is older, so nothing of it is applied.
     fn check_age(&self, copy: &Object, changes: &Changes) -> Result<(), BackendError> {
         let key = copy.key();
-        let Some(held) = self.store.get(&key).filter(|held| is_bound(held)) else { return Ok(()) };
+        let held = self.store.get(&key).or_else(|| self.find_renamed(copy));
+        let Some(held) = held.filter(|held| is_bound(held)) else { return Ok(()) };
         let is_older = match held.uid() == copy.uid() {
             // An object that is recovered keeps its UID, and starts with the first generation again.
             true => {
@@ -130,7 +131,16 @@ impl Mirror {
         changes.object_format.migrate(&mut value);
         let invalid = |message| WriteError::Invalid(vec![Problem::new("", message)]);
         let object = Object::from_value(value).map_err(invalid)?;
+        if let Some(old) = self.find_renamed(&object) {
+            self.delete(&old).await?;
+        }
         self.write(&object, &changes.lineage, &options_for(&object)).await.map(drop)
+    }
+
+    /// Finds the declaration of this object under another name, such as the Volume of an app that was renamed.
+    fn find_renamed(&self, object: &Object) -> Option<Arc<Object>> {
+        let held = self.store.by_uid(object.uid()).filter(|held| !is_run_by_agent(&held.kind))?;
+        (held.kind == object.kind && held.name() != object.name()).then_some(held)
     }
 
     /// Trusts nothing: the object is reduced to a copy again, and the store validates it.

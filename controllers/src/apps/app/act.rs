@@ -72,6 +72,7 @@ impl AppController {
             AppStep::RequestScheduledRestart { request, .. } => {
                 self.request_restart(desired, request.clone()).await
             }
+            AppStep::RenameChild { from, child } => self.rename_child(from, child).await,
             AppStep::RemoveFiles => self.remove_files(desired).await,
             AppStep::Apply(children) | AppStep::Stop(children, _) => {
                 // All are tried, even if one is rejected; the first error is reported.
@@ -194,7 +195,7 @@ impl AppController {
             .map_err(write_failed)
     }
 
-    async fn delete(&self, key: Key, uid: &str) -> Result<(), StepError> {
+    pub(super) async fn delete(&self, key: Key, uid: &str) -> Result<(), StepError> {
         let preconditions = Preconditions { uid: Some(uid.to_owned()), resource_version: None };
         match self.store.delete(Deletion { key, preconditions }, &WriteOptions::controller("app")).await {
             // A conflict means that the object with this uid is already deleted and a new one has its name.

@@ -11,7 +11,7 @@ use hearth_engine::controller::{Desired, Plan, StepError, Wait};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
 use hearth_kinds::app::KeptData;
 use hearth_kinds::{App, AppSpec};
-use hearth_meta::labels::{IGNORE_KEPT_DATA, IMPORTED_BY, USE_KEPT_DATA};
+use hearth_meta::labels::{FORMER_NAME, IGNORE_KEPT_DATA, IMPORTED_BY, USE_KEPT_DATA};
 use hearth_meta::node::node_of;
 use hearth_meta::{ObjectMeta, Reason, Text, text};
 
@@ -118,7 +118,7 @@ pub(super) fn plan(desired: &Desired<App>, copies: &KeptCopies) -> Option<Plan<A
 
 /// The data may be deleted, or its machine may return, so the search is repeated.
 fn wait(desired: &Desired<App>, copy: &KeptCopy) -> Wait {
-    let (name, node) = (desired.name(), &copy.node);
+    let (name, node) = (copy.record.as_ref().map_or(desired.name(), |record| record.app.name()), &copy.node);
     let message = match (&copy.record, copy.is_usable) {
         (None, _) => text!(
             KeptDataUnreachable,
@@ -153,13 +153,14 @@ impl AppController {
         let Some(removed) = KeptApp::load(&backends, &node, id).await.map_err(step_error)? else {
             return Ok(());
         };
-        removed.attach(&self.store).await.map_err(write_failed)?;
+        removed.attach_as(&self.store, desired.name()).await.map_err(write_failed)?;
         removed.allow_declared_version(&self.store).await.map_err(step_error)?;
 
         let kept = removed.record.restrict_users(&self.store, &removed.record.app).await;
         let kept = kept.map_err(write_failed)?.spec_of::<App>().cloned();
         let other_node = (node != node_of(&desired.object.metadata)).then_some(node);
-        let generation = desired.object.metadata.generation;
+        let (generation, old_name) =
+            (desired.object.metadata.generation, removed.record.app.name().to_owned());
         let continue_with_data = move |stored: &Object| {
             if stored.metadata.generation != generation {
                 return Err(WriteError::NotFound(stored.key()));
@@ -176,6 +177,9 @@ impl AppController {
                 })
                 .map_err(|error| WriteError::Conflict(Text::detail(error)))?;
             app.metadata.annotations.iter_mut().for_each(|all| drop(all.remove(USE_KEPT_DATA)));
+            if old_name != app.name() {
+                app.metadata.annotations.get_or_insert_default().insert(FORMER_NAME.into(), old_name.clone());
+            }
             Ok(app)
         };
         let (key, options) =

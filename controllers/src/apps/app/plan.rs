@@ -142,6 +142,9 @@ fn merge_applies(steps: Vec<AppStep>) -> Vec<AppStep> {
 }
 
 fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> {
+    if let Some(plan) = super::renames::plan(desired, &observed.children) {
+        return plan;
+    }
     let routes = routes_with_new_access(&desired.object, &observed.children);
     if !routes.is_empty() {
         // An app must not keep its old access rules while it waits for an image or a decision.

@@ -187,7 +187,7 @@ pub(super) fn record(app: &App, origin: &Origin, children: &[Arc<Object>]) -> Ve
     // The record keeps only these annotations. The first shows whether the copy of a package is current. The next three
     // restore the link to the manifest file and its overrides, and three more name the installed package. The next two
     // say which earlier data this app has replaced, and which of its files it does not list. The rest say who can reach
-    // its ports, and which devices it can run without.
+    // its ports, which devices it can run without, and whether it has backups under another name.
     let kept = annotations.filter(|(name, _)| {
         [
             labels::RECONCILE_REQUESTED_AT,
@@ -204,6 +204,7 @@ pub(super) fn record(app: &App, origin: &Origin, children: &[Arc<Object>]) -> Ve
             labels::SETUP_DEVICES,
             labels::FIREWALL,
             labels::OPTIONAL_DEVICES,
+            labels::FORMER_NAME,
         ]
         .contains(&name.as_str())
     });

@@ -23,6 +23,8 @@ const MEASURE_TIMEOUT: Duration = Duration::from_hours(6);
 pub enum AppStep {
     /// Gives the app the UID of a deleted app, and with it that app's data.
     UseKeptData { id: String },
+    /// Replaces the child with the name `from` by `child`, which keeps its UID.
+    RenameChild { from: String, child: Box<Object> },
     /// Writes the app's files into its instance folder.
     SaveFiles,
     /// Writes the list of children into the recovery record. `hash` identifies the content, so that saving a changed
@@ -91,6 +93,9 @@ impl Step for AppStep {
     fn description(&self) -> Text {
         match self {
             Self::UseKeptData { .. } => text!(UseKeptData, "Reattach the deleted app's data"),
+            Self::RenameChild { from, child } => {
+                text!(RenameChild, "Rename {kind} {from} to {name}", kind = &child.kind, name = child.name())
+            }
             Self::SaveFiles => text!(SaveAppFiles, "Save the app's files"),
             Self::SaveRecord { .. } => text!(RecordApp, "Record the app's resources for recovery"),
             Self::RecordDeletion => text!(RecordAppDeletion, "Record the app's deletion"),
@@ -227,6 +232,10 @@ impl Step for AppStep {
             }
             Self::Stop(_, cause) => cause.event(),
             Self::Delete { kind, name, .. } => ("Deleted", text!(ObjectDeleted, "Deleted {kind} {name}")),
+            Self::RenameChild { from, child } => {
+                let (kind, name) = (&child.kind, child.name());
+                ("Renamed", text!(ChildRenamed, "Renamed {kind} {from} to {name}"))
+            }
             Self::RemoveFiles => ("FilesDeleted", text!(AppFilesDeleted, "Deleted the app's files")),
             Self::Move(work) => {
                 let (_, reason, message) = crate::storage::moves::describe(work);

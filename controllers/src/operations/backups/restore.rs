@@ -220,7 +220,8 @@ impl RestoreProcedure {
             other => other?,
         }
         let item = choice::find_only_item(&restore.spec);
-        let saved = match self.0.backends.repositories.list_of(target, item.as_deref()).await {
+        let repositories = &*self.0.backends.repositories;
+        let saved = match super::list_saved(&self.0.store, repositories, target, item.as_deref()).await {
             Err(BackendError::Failed(message)) => return Err(Halt::TargetFailed(Text::detail(message))),
             other => other?,
         };
@@ -354,6 +355,7 @@ async fn describe(restore: &Restore, phase: &Phase<'_>) -> Result<(Description, 
         Some(kept) => kept?,
     };
     let mut description = Description::parse(&report.description.unwrap_or_default())?;
+    super::renamed::follow_rename(store, &mut description);
     Box::pin(revoked::restrict_app(store, restore, &mut description, later.newest.as_ref())).await?;
     let notes =
         if phase.item.item == "home" { later.restrict_home(store, &mut description) } else { Vec::new() };

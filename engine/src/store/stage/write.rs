@@ -32,6 +32,13 @@ pub(in crate::store) enum Write {
         to: String,
         change: Edit,
     },
+    /// Edits the object that has this UID, and gives it the name `to`.
+    Rename {
+        key: Key,
+        uid: String,
+        to: String,
+        change: Edit,
+    },
     UpdateStatus {
         key: Key,
         change: StatusEdit,
@@ -60,6 +67,7 @@ impl Write {
             Self::Create(object) | Self::Restore(object) | Self::Mirror(object) => &object.kind,
             Self::Update { key, .. }
             | Self::ReplaceUid { key, .. }
+            | Self::Rename { key, .. }
             | Self::UpdateStatus { key, .. }
             | Self::AssignNode { key, .. }
             | Self::RemoveFinalizer { key, .. } => &key.kind,
@@ -77,6 +85,12 @@ impl Write {
             Self::ReplaceUid { key, from, to, change } => Some(Self::ReplaceUid {
                 key: key.clone(),
                 from: from.clone(),
+                to: to.clone(),
+                change: change.clone(),
+            }),
+            Self::Rename { key, uid, to, change } => Some(Self::Rename {
+                key: key.clone(),
+                uid: uid.clone(),
                 to: to.clone(),
                 change: change.clone(),
             }),

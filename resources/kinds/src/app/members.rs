@@ -73,6 +73,7 @@ const DECISIONS: &[Decision] = &[
     Decision {
         labels: &[labels::PACKAGE],
         annotations: &[
+            labels::FORMER_NAME,
             labels::LAST_COMMAND,
             labels::LAST_EDIT,
             labels::MIGRATION_REQUESTED_AT,
@@ -82,6 +83,7 @@ const DECISIONS: &[Decision] = &[
             labels::PACKAGE_VERSION,
             labels::PULL_BUILDS,
             labels::PULL_REQUESTED_AT,
+            labels::RENAMED_FROM,
             labels::REQUESTED_RUNS,
             labels::RETRY_REQUESTED_AT,
             labels::ROLLBACK,

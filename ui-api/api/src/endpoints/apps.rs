@@ -10,7 +10,7 @@ use crate::install::{ApprovalRequest, InstallPlan, ListedOriginal, PackageTransl
 use crate::jobs::RequestedRun;
 use crate::logs::{HealthOutput, LogParameters};
 use crate::oidc::{OidcChange, OidcClient};
-use crate::update::{RollbackOptions, RollbackPlan, UpdateOptions, UpdatePlan};
+use crate::update::{RenameOptions, RollbackOptions, RollbackPlan, UpdateOptions, UpdatePlan};
 use crate::{Binary, JsonLines, List, PlainText};
 
 endpoints! {
@@ -57,6 +57,10 @@ endpoints! {
     ReadFailedUpdateLog(namespace, name, service):
         GET "/hearth/v1/namespaces/{namespace}/apps/{name}/failed-update/{service}/logs"
         { access: Permission("get containers/log"), query: LogParameters, returns: PlainText }
+
+    /// Renames an app. It restarts, and keeps its data, backups and URL.
+    RenameApp(namespace, name): POST "/hearth/v1/namespaces/{namespace}/apps/{name}/rename"
+        { access: Permission("patch apps"), body: RenameOptions }
 
     /// Runs one of an app's schedules now, or as soon as the app is running and no operation is using its data.
     RunSchedule(namespace, name, schedule):

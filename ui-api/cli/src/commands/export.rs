@@ -265,6 +265,7 @@ pub(super) fn remove_requests(metadata: &mut Value) {
             GIT_SOURCE,
             KEPT_APPS,
             LAST_APPLIED,
+            labels::FORMER_NAME,
             labels::KEEP_PORTS_OPEN,
             labels::OPEN_PORTS,
             labels::SETUP_DEVICES,

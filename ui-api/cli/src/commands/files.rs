@@ -1,21 +1,20 @@
 //! `hearth files`: the files in the folders that are shared with the caller, and those of apps.
 
 use std::fs::File;
-use std::os::unix::fs::{FileExt as _, MetadataExt as _};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
-use hearth_api::Binary;
 use hearth_api::endpoints::files::{
     CopyFile, DeleteFile, DownloadArchive, DownloadFile, ListFileShares, ListFiles, MoveFile,
-    RestoreDeletedFile, SearchFiles, ShowUpload, UploadFile,
+    RestoreDeletedFile, SearchFiles, ShowFileEntry,
 };
 use hearth_api::files::{
     ArchiveQuery, FileChange, FileDeletion, FileEntry, FileListQuery, FilePage, FileQuery, FileRequest,
-    FileTransfer, FoundFiles, IfExists, PurgedFiles, UploadQuery,
+    FileTransfer, FoundFiles, IfExists, PurgedFiles,
 };
 use hearth_api::shares::ShareRight;
+use hearth_backends::files::Page;
 use hearth_meta::quantity::format_size;
 use serde_json::json;
 
@@ -27,12 +26,9 @@ mod app;
 mod create;
 mod phone_backup;
 mod text;
+mod upload;
 mod versions;
 
-/// Small enough to arrive within the server's minute at 1.2 Mbit/s.
-const SMALLEST_PIECE: u64 = 8 << 20;
-/// The server flushes each piece, so a fast connection gets larger ones.
-const LARGEST_PIECE: u64 = 64 << 20;
 /// Copying a large folder, or flushing a large upload, takes as long as the disk needs.
 const CHANGE_TIMEOUT: Duration = Duration::from_hours(24);
 
@@ -60,9 +56,9 @@ enum FilesCommand {
         #[arg(long)]
         trash: bool,
     },
-    /// Upload a file, or resume an interrupted upload.
+    /// Upload a file or a folder, or resume an interrupted upload.
     Upload {
-        /// Local file to upload.
+        /// Local file or folder to upload.
         file: PathBuf,
         /// Destination folder, as SHARE/PATH or APP:PATH. It is created if it does not exist.
         folder: String,
@@ -139,7 +135,7 @@ pub(super) async fn run(args: Files, client: &Client, out: &Output) -> Outcome {
             print(entries, out);
         }
         Some(FilesCommand::Upload { file, folder }) => {
-            upload(&file, &app::as_shared(&folder, client).await?, client, out).await?;
+            return upload::run(&file, &app::as_shared(&folder, client).await?, client, out).await;
         }
         Some(FilesCommand::Create(args)) => create::run(args, client, out).await?,
         Some(FilesCommand::Download { path, file }) => {
@@ -156,7 +152,7 @@ pub(super) async fn run(args: Files, client: &Client, out: &Output) -> Outcome {
         Some(FilesCommand::Delete { path, dry_run: true, trash, .. }) => {
             out.note("this would be deleted:");
             let path = app::as_shared(&path, client).await?;
-            let entries = match find(&path, trash, client, out).await? {
+            let entries = match find(&path, trash, client).await? {
                 None if trash => list(&path, None, true, client, out).await?,
                 entry => Vec::from_iter(entry),
             };
@@ -212,14 +208,14 @@ async fn list(
         }
         return Ok(items);
     }
-    let mut all = Vec::new();
+    let (mut all, mut after) = (Vec::new(), None);
     loop {
-        let (share, path, offset) = (share.clone(), path.clone(), all.len());
-        let query = FileListQuery { path, trash, offset, limit: Some(1000), ..FileListQuery::default() };
-        let FilePage { items, total, purged, .. } = client.call(ListFiles { share, query }).await?;
-        let is_last = items.is_empty() || all.len() + items.len() >= total;
+        let (share, path, limit) = (share.clone(), path.clone(), Some(Page::MAX_ENTRIES));
+        let query = FileListQuery { path, trash, after, limit, ..FileListQuery::default() };
+        let FilePage { items, next, purged, .. } = client.call(ListFiles { share, query }).await?;
         all.extend(items);
-        if is_last {
+        after = next;
+        if after.is_none() {
             if let Some(PurgedFiles { files, bytes, .. }) = purged {
                 let size = format_size(bytes);
                 out.note(&format!("the disk was low on space, so files were purged early: {files} ({size})"));
@@ -230,10 +226,13 @@ async fn list(
 }
 
 /// `None` for the top of a share.
-async fn find(path: &str, trash: bool, client: &Client, out: &Output) -> Result<Option<FileEntry>, Failure> {
-    let Some((parent, _)) = path.trim_matches('/').rsplit_once('/') else { return Ok(None) };
-    let entry = list(parent, None, trash, client, out).await?.into_iter().find(|it| it.path == split(path).1);
-    entry.map(Some).ok_or_else(|| Failure::new(Exit::NotFound, format!("{path} does not exist")))
+async fn find(path: &str, trash: bool, client: &Client) -> Result<Option<FileEntry>, Failure> {
+    let (share, path) = split(path);
+    if path.is_empty() {
+        return Ok(None);
+    }
+    let query = FileQuery { path, trash, ..FileQuery::default() };
+    Ok(Some(client.call(ShowFileEntry { share, query }).await?))
 }
 
 fn print(entries: Vec<FileEntry>, out: &Output) {
@@ -268,36 +267,8 @@ fn local_failure(file: &Path, error: &std::io::Error) -> Failure {
     Failure::new(exit, format!("{}: {error}", file.display()))
 }
 
-async fn upload(path: &Path, folder: &str, client: &Client, out: &Output) -> Result<(), Failure> {
-    let failed = |error| local_failure(path, &error);
-    let file = File::open(path).map_err(failed)?;
-    let (metadata, name) = (file.metadata().map_err(failed)?, path.file_name().and_then(|it| it.to_str()));
-    let name = name
-        .filter(|_| metadata.is_file())
-        .ok_or_else(|| Failure::usage("specify a single file; to upload a folder, use the dashboard"))?;
-    let target = format!("{}/{name}", folder.trim_matches('/'));
-    let ((share, inside), bytes, modified) = (split(&target), metadata.len(), metadata.mtime());
-    let query =
-        |offset| UploadQuery { path: inside.clone(), bytes, modified, offset, ..UploadQuery::default() };
-    let mut state = client.call(ShowUpload { share: share.clone(), query: query(0) }).await?;
-    let mut piece_bytes = SMALLEST_PIECE;
-    while state.path.is_none() {
-        let (offset, began_at) = (state.received_bytes, client.now());
-        let length = metadata.len().saturating_sub(offset).min(piece_bytes);
-        let mut piece = vec![0; usize::try_from(length).unwrap_or_default()];
-        file.read_exact_at(&mut piece, offset).map_err(failed)?;
-        let request = UploadFile { share: share.clone(), query: query(offset), body: Binary(piece) };
-        state = client.upload(request).await?;
-        let is_fast = client.now().duration_since(began_at).as_secs() < 2;
-        piece_bytes = if is_fast { (2 * piece_bytes).min(LARGEST_PIECE) } else { SMALLEST_PIECE };
-    }
-    out.line(&format!("uploaded {target}"));
-    out.answer(json!(state));
-    Ok(())
-}
-
 async fn download(path: &str, file: &Path, client: &Client, out: &Output) -> Result<(), Failure> {
-    let is_folder = find(path, false, client, out).await?.is_none_or(|it| it.is_folder);
+    let is_folder = find(path, false, client).await?.is_none_or(|it| it.is_folder);
     let mut sink = File::create_new(file).map_err(|error| local_failure(file, &error))?;
     let (share, path) = split(path);
     let received = if is_folder {

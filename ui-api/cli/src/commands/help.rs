@@ -14,7 +14,7 @@ const GROUPS: [(&str, &str); 9] = [
         "Everyday commands",
         "status install logs restart stop start upgrade why backup uninstall get dashboard",
     ),
-    ("Manage apps", "rollback set schedule scale move confirm-setup import export"),
+    ("Manage apps", "rollback set schedule scale move rename confirm-setup import export"),
     ("Users and storage", "user files link share disk add-volume notify email"),
     ("Remote access", "domain remote expose oidc smb"),
     ("Troubleshooting", "health doctor describe events history overrides top tree support"),

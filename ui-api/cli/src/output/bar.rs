@@ -41,6 +41,11 @@ impl<'a> Bar<'a> {
         self.bar.suspend(|| self.out.note(text));
     }
 
+    /// Like [`Self::note`], on standard output.
+    pub(crate) fn line(&self, text: &str) {
+        self.bar.suspend(|| self.out.line(text));
+    }
+
     pub(crate) fn clear(&self) {
         self.bar.disable_steady_tick();
         self.bar.finish_and_clear();

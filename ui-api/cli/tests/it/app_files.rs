@@ -236,6 +236,31 @@ async fn member_opens_files_only_without_grants() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn folder_upload_reports_what_arrived_and_can_be_repeated() {
+    let site = Site::start().await;
+    let local = site.server.folder.path().join("config");
+    std::fs::create_dir_all(local.join("themes/empty")).unwrap();
+    std::fs::write(local.join("themes/dark.css"), "body {}").unwrap();
+    std::fs::write(local.join("large"), vec![7; 2 << 20]).unwrap();
+    std::fs::write(local.join("app.ini"), "differs from the app's").unwrap();
+    std::os::unix::fs::symlink("app.ini", local.join("link")).unwrap();
+    assert_eq!(site.run("files create site:state/config/new/config/app.ini").await.exit, Exit::Done);
+    for _ in 0..2 {
+        let output =
+            site.run(&format!("files upload {} site:state/config/new -o json", local.display())).await;
+        assert!(output.exit == Exit::Conflict && output.stderr.contains("symlink"), "{output:?}");
+        let report: Value = serde_json::from_str(&output.stdout).unwrap();
+        let name = |path: &Value| path.as_str().unwrap().split_once("new/config/").unwrap().1.to_owned();
+        let mut uploaded = Vec::from_iter(report["uploaded"].as_array().unwrap().iter().map(name));
+        uploaded.sort();
+        assert_eq!(uploaded, ["large", "themes/dark.css", "themes/empty"]);
+        assert_eq!(name(&report["failed"][0]["path"]), "app.ini");
+    }
+    let listed = site.run("files list site:state/config/new/config/themes").await.stdout;
+    assert!(listed.contains("themes/empty/") && listed.contains("themes/dark.css"), "{listed}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn files_are_created_uploaded_renamed_and_deleted() {
     let site = Site::start().await;
     let local = site.server.folder.path().join("dark.css");

@@ -83,6 +83,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("schedule list photos", "/items/0/status/lastSuccessAt"),
     ("schedule logs photos weekly", "/log"),
     ("schedule remove photos weekly", "/items/0/result"),
+    ("rename photos pictures --dry-run", "/items/0/result"),
     ("restart photos", "/items/0/result"),
     ("stop photos", "/items/0/result"),
     ("start photos", "/items/0/result"),

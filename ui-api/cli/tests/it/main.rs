@@ -20,6 +20,7 @@ mod doctor;
 mod support;
 mod credentials;
 mod removed_apps;
+mod rename;
 mod repository;
 mod stacks;
 mod rollback;

@@ -75,14 +75,14 @@ export function useFolderEntries({ share, path, trash }: FilePlace, sorting: Sor
   return useInfiniteQuery({
     ...patient,
     queryKey: [...LISTINGS, share, path, !!trash, sorting],
-    queryFn: ({ pageParam: offset, signal }) =>
+    queryFn: ({ pageParam: after, signal }) =>
       call('GET /hearth/v1/files/{share}/entries', {
         path: { share },
-        query: { path, trash, ...sorting, offset, limit: PAGE_SIZE },
+        query: { path, trash, ...sorting, after, limit: PAGE_SIZE },
         signal,
       }),
-    initialPageParam: 0,
-    getNextPageParam: ({ total }, _, offset) => (offset + PAGE_SIZE < total ? offset + PAGE_SIZE : undefined),
+    initialPageParam: undefined as string | undefined,
+    getNextPageParam: ({ next }) => next ?? undefined,
     // Otherwise a return to a folder would load every page that was ever shown.
     gcTime: 0,
   });

@@ -12,6 +12,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use futures::StreamExt;
 use hearth_api::Endpoint;
+use hearth_api::endpoints::files::UploadFile;
 use hearth_api::endpoints::users::WhoAmI;
 use hearth_meta::text;
 use hearth_wire::{AccessRequest, ApiError, Caller, Users};
@@ -40,6 +41,11 @@ pub(crate) struct Authenticator {
     pub(crate) oidc: Provider,
 }
 
+fn is_upload(method: &axum::http::Method, path: &str) -> bool {
+    let (start, end) = UploadFile::DECLARATION.path.split_once("{share}").unwrap_or_default();
+    method == "PUT" && path.strip_circumfix(start, end).is_some_and(|share| !share.contains('/'))
+}
+
 /// Middleware that adds the [`Caller`] to each request, and refuses requests without one unless their path is open. An outer
 /// layer has added the [`KnownCaller`].
 pub(crate) async fn authenticate(
@@ -52,6 +58,7 @@ pub(crate) async fn authenticate(
     let is_open = OPEN.contains(&path);
     let credentials = Credentials::of(&request);
     let is_who_am_i = path == WhoAmI::DECLARATION.path;
+    let count = if is_upload(request.method(), path) { Limits::count_upload } else { Limits::count_request };
     let Some(KnownCaller { mut caller, token_uid }) = request.extensions_mut().remove() else {
         if is_open {
             return next.run(request).await;
@@ -66,7 +73,7 @@ pub(crate) async fn authenticate(
         };
     };
     if let Some(Err(wait)) =
-        token_uid.as_ref().filter(|_| !is_open).map(|token| authenticator.limits.count_request(token))
+        token_uid.as_ref().filter(|_| !is_open).map(|token| count(&authenticator.limits, token))
     {
         return too_many_requests(text!(TooManyTokenRequests, "too many requests with this token"), wait);
     }

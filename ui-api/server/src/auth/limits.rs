@@ -21,6 +21,9 @@ use hearth_wire::ApiError;
 const FAILURE_RATE: Rate = Rate { burst: 30.0, per_second: 0.5 };
 /// Requests with one token. kubectl's own limit is lower, so it never reaches this one.
 const REQUEST_RATE: Rate = Rate { burst: 300.0, per_second: 50.0 };
+/// Uploads with one token, each of which is a request. They have their own limit, so that a folder of small files neither
+/// waits for [`REQUEST_RATE`] nor uses it up.
+const UPLOAD_RATE: Rate = Rate { burst: 300.0, per_second: 500.0 };
 /// Open streams per token: enough to watch every kind and follow a few logs.
 const MAX_STREAMS: usize = 16;
 /// Commands in apps for each user, so that one cannot take all that a machine allows.
@@ -128,6 +131,7 @@ pub(crate) struct Limits {
 struct Counters {
     failures: TokenBuckets<Peer>,
     requests: TokenBuckets<String>,
+    uploads: TokenBuckets<String>,
     open: HashMap<(SlotKind, String), usize>,
 }
 
@@ -163,6 +167,11 @@ impl Limits {
     /// The time to wait, if the limit is exceeded.
     pub(crate) fn count_request(&self, token: &str) -> Result<(), Duration> {
         self.lock().requests.take(&token.to_owned(), REQUEST_RATE, self.clock.elapsed())
+    }
+
+    /// Like [`Self::count_request`], for a request that uploads a file or a part of one.
+    pub(crate) fn count_upload(&self, token: &str) -> Result<(), Duration> {
+        self.lock().uploads.take(&token.to_owned(), UPLOAD_RATE, self.clock.elapsed())
     }
 
     /// Counts a connection until the slot is dropped. `None` if its address has too many, so that one device cannot take
@@ -450,6 +459,9 @@ mod tests {
         assert!(limits.count_request("b").is_ok());
         clock.advance(Duration::from_secs(1));
         assert_eq!((0..400).filter(|_| limits.count_request("a").is_ok()).count(), 50);
+        assert_eq!((0..400).filter(|_| limits.count_upload("a").is_ok()).count(), 300);
+        clock.advance(Duration::from_millis(500));
+        assert_eq!((0..400).filter(|_| limits.count_upload("a").is_ok()).count(), 250);
         let open: Vec<_> = (0..MAX_STREAMS).map(|_| limits.open_stream("a").ok().unwrap()).collect();
         assert!(limits.open_stream("a").is_err() && limits.open_stream("b").is_ok());
         drop(open);

@@ -9,7 +9,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use hearth_api::files::FileEntry;
-use hearth_backends::files::{Block, FileInfo, FileRef, Listing, Order, Page};
+use hearth_backends::files::{Block, FileInfo, FileRef, Listing, Page};
 use hearth_backends::{BackendError, Files};
 use hearth_meta::text;
 use hearth_wire::ApiError;
@@ -21,7 +21,7 @@ use tokio::sync::Semaphore;
 
 use super::cache::Cache;
 use super::formats::{self, Container};
-use super::{ReadAccess, refusal};
+use super::{ReadAccess, list_all, refusal};
 
 mod parse;
 
@@ -83,11 +83,18 @@ impl Dates {
         at: &FileRef,
         page: Page,
     ) -> Result<(Option<Listing>, TakenAt), ApiError> {
-        let Some(all) = list_all(share, at).await? else { return Ok((None, TakenAt::default())) };
+        let all = list_all(share.files().as_ref(), at, MAX_ENTRIES).await.map_err(refusal)?;
+        let Some(all) = all else { return Ok((None, TakenAt::default())) };
+        if all.total > MAX_ENTRIES {
+            return Err(ApiError::bad_request(text!(
+                TooManyFilesForDateOrder,
+                "a folder with more than {limit} items cannot be sorted by date taken; choose another order",
+                limit = MAX_ENTRIES
+            )));
+        }
         let taken = self.load(share, at, &all.entries).await?;
-        let entries =
-            page.select_by(all.entries, |file| taken.find(file).map_or(file.modified, |taken| taken.at));
-        Ok((Some(Listing { entries, total: all.total, skipped: all.skipped }), taken))
+        let listing = page.select_by(all, |file| taken.find(file).map_or(file.modified, |taken| taken.at));
+        Ok((Some(listing), taken))
     }
 
     /// Reads the date of a single file in `folder`.
@@ -168,28 +175,6 @@ impl Dates {
         // A file at which the parser panics has no date.
         let date = tokio::task::spawn_blocking(read).await.unwrap_or(Ok(None))?;
         Ok((file.version.clone(), date))
-    }
-}
-
-async fn list_all(share: &impl ReadAccess, at: &FileRef) -> Result<Option<Listing>, ApiError> {
-    let mut entries = Vec::new();
-    let mut page = Page { offset: 0, limit: Page::MAX_ENTRIES, order: Order::Name, is_descending: false };
-    loop {
-        let Some(part) = share.files().list(at, page).await.map_err(refusal)? else { return Ok(None) };
-        if part.total > MAX_ENTRIES {
-            return Err(ApiError::bad_request(text!(
-                TooManyFilesForDateOrder,
-                "a folder with more than {limit} items cannot be sorted by date taken; choose another order",
-                limit = MAX_ENTRIES
-            )));
-        }
-        entries.extend(part.entries);
-        page.offset += page.limit;
-        if page.offset >= part.total {
-            // A file that arrives meanwhile pushes another one onto the next page.
-            entries.dedup_by(|next, former| next.name == former.name);
-            return Ok(Some(Listing { total: entries.len(), entries, skipped: part.skipped }));
-        }
     }
 }
 

@@ -22,6 +22,7 @@ pub(super) mod logs;
 mod oidc_clients;
 mod originals;
 mod packages;
+mod rename;
 mod saved_logs;
 mod schedules;
 
@@ -42,6 +43,7 @@ pub(super) fn routes() -> Router<ServerAuthorizer> {
         .endpoint::<apps::ShowHealthOutput, _>(logs::health)
         .endpoint::<apps::ReadFailedUpdateLog, _>(saved_logs::show_failed_update)
         .endpoint::<apps::ReadScheduleLog, _>(saved_logs::show_schedule)
+        .endpoint::<apps::RenameApp, _>(rename::run)
         .endpoint::<apps::RunSchedule, _>(schedules::run)
         .endpoint::<apps::ApproveGrants, _>(approvals::create)
         .endpoint::<apps::PreviewChange, _>(diff::preview)

@@ -112,10 +112,15 @@ async fn list(
         FileOrder::Size => Order::Size,
         FileOrder::Taken => Order::Taken,
     };
-    let page = Page { offset: query.offset, limit, order, is_descending: query.descending };
+    let after = query.after.as_deref().map(str::parse).transpose().map_err(|()| {
+        ApiError::bad_request(hearth_meta::text!(
+            FilePositionInvalid,
+            "`after` is not valid; pass the value of `next` from the previous page"
+        ))
+    })?;
+    let page = Page { after, offset: query.offset, limit, order, is_descending: query.descending };
     let (listing, taken) = if let Some(tops) = share.find_tops_below(&shown) {
-        let entries = app::list_above_data(&shown, &tops);
-        (Listing { total: entries.len(), entries: page.select(entries), skipped: 0 }, TakenAt::default())
+        (page.select(app::list_above_data(&shown, &tops).into()), TakenAt::default())
     } else {
         let at = share.locate(&query.path, query.trash)?;
         let (listing, taken) = match page.order {
@@ -134,7 +139,15 @@ async fn list(
     };
     let items = listing.entries.into_iter().map(describe).collect();
     let purged = if query.trash { find_purged(&share).await } else { None };
-    Ok(Json(FilePage { items, total: listing.total, skipped: listing.skipped, missing_programs, purged }))
+    let next = listing.next.map(|position| position.to_string());
+    Ok(Json(FilePage {
+        items,
+        next,
+        total: listing.total,
+        skipped: listing.skipped,
+        missing_programs,
+        purged,
+    }))
 }
 
 async fn show_entry(

@@ -7,6 +7,7 @@ use axum::Router;
 use axum::body::Body;
 use axum::http::{Method, Request, StatusCode, header};
 use hearth_api::VERSION;
+use hearth_controllers::apps::app::{check_rename, rename};
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Object, Store, WriteOptions};
 use hearth_kinds::git_source::short_commit;
@@ -51,12 +52,18 @@ pub(super) struct Applier {
     router: Router,
     store: Store,
     options: SyncOptions,
+    /// Whether the store is a scratch copy, in which nothing has to wait.
+    is_trial: bool,
 }
 
 impl Applier {
     pub(super) fn new(store: &Store, options: SyncOptions) -> Self {
         let api = ApiServer::new(store.clone(), Arc::new(NoUsers), VERSION, CancellationToken::new());
-        Self { router: hearth_wire::router(api), store: store.clone(), options }
+        Self { router: hearth_wire::router(api), store: store.clone(), options, is_trial: false }
+    }
+
+    pub(super) fn for_trial(scratch: &Store, options: SyncOptions) -> Self {
+        Self { is_trial: true, ..Self::new(scratch, options) }
     }
 
     /// Applies objects in their order, and returns the problems of those that could not be applied.
@@ -67,7 +74,7 @@ impl Applier {
             return problems;
         }
         // No object may give up an address for a swap that then fails.
-        let trial = Self::new(&self.store.scratch(), self.options.clone());
+        let trial = Self::for_trial(&self.store.scratch(), self.options.clone());
         let remaining = trial.swap_addresses(&halves, pending.clone()).await;
         if remaining.iter().any(|found| halves.iter().any(|half| found.object.as_ref() == Some(&half.key))) {
             return problems;
@@ -109,6 +116,9 @@ impl Applier {
     }
 
     async fn apply_if_managed(&self, declared: &DeclaredObject) -> Vec<ManifestProblem> {
+        if let Err(message) = self.rename(declared).await {
+            return vec![declared.rejection(Problem::new("metadata.name", message))];
+        }
         let before = self.store.get(&declared.key);
         match &before {
             None if crate::overrides::is_deleted(&self.store, &declared.key) => return Vec::new(),
@@ -131,6 +141,31 @@ impl Applier {
                 problems.into_iter().map(|it| declared.rejection(self.without_values(declared, it))).collect()
             }
         }
+    }
+
+    /// Renames the app that the manifest names as its predecessor, unless that was done already.
+    async fn rename(&self, declared: &DeclaredObject) -> Result<(), Text> {
+        let old = declared.old_key().filter(|_| self.store.get(&declared.key).is_none());
+        let Some(old) = old.and_then(|key| self.store.get(&key)) else { return Ok(()) };
+        if old.is_terminating() {
+            return Err(text!(
+                RenameAwaitsRemoval,
+                "{key} is being removed; its data is taken over afterward",
+                key = old.key()
+            ));
+        }
+        if Source::of(&old).as_ref() != Some(&self.options.source) {
+            return Err(text!(
+                RenameOfUnmanagedApp,
+                "{key} is not managed by these manifests; run `hearth rename {old} {new}` first",
+                key = old.key(),
+                old = old.name(),
+                new = &declared.key.name
+            ));
+        }
+        check_rename(&self.store, &old).filter(|_| !self.is_trial).map_or(Ok(()), Err)?;
+        let options = self.options.write_options(&declared.file);
+        rename(&self.store, &old, &declared.key.name, &options).await.map(drop).map_err(Text::detail)
     }
 
     fn not_managed(&self, existing: &Object) -> Text {

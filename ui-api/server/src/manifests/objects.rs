@@ -6,7 +6,7 @@ use hearth_engine::{Key, Query, Store};
 use hearth_kinds::{BackupTarget, HOUSEHOLD};
 use hearth_meta::name::{check_dns_label, check_dns_subdomain};
 use hearth_meta::problem::nearest;
-use hearth_meta::{KindInfo, Problem, Scope, labels};
+use hearth_meta::{KindInfo, Problem, Scope, labels, text};
 use k8s_openapi::ByteString;
 use serde_json::{Value, json};
 
@@ -65,12 +65,24 @@ impl Declarations {
         self.keys.contains(key)
     }
 
+    /// Whether a manifest renames this object, and the new name does not exist yet.
+    pub(super) fn awaits_rename(&self, store: &Store, key: &Key) -> bool {
+        let mut successors = self.objects.iter().filter(|declared| declared.old_key().as_ref() == Some(key));
+        successors.any(|declared| store.get(&declared.key).is_none())
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.keys.is_empty()
     }
 }
 
 impl DeclaredObject {
+    /// The key that the object had before, if it is an App whose manifest renames it.
+    pub(super) fn old_key(&self) -> Option<Key> {
+        let name = self.value["metadata"]["annotations"][labels::RENAMED_FROM].as_str()?;
+        (self.key.kind == "App").then(|| Key { name: name.to_owned(), ..self.key.clone() })
+    }
+
     /// Returns the object to apply first, if this one may swap an address with another.
     pub(super) fn begin_swap(&self, store: &Store) -> Option<Self> {
         let value = hearth_kinds::app::first_half_of_swap(&self.value, &store.get(&self.key)?.to_value())?;
@@ -113,6 +125,17 @@ fn parse_files(loaded: Loaded, store: &Store) -> Declarations {
             _ => declarations.problems.extend(duplicates(&declared)),
         }
     }
+    let still_declared = |declared: &mut DeclaredObject| {
+        declared.old_key().is_some_and(|old| declarations.keys.contains(&old))
+    };
+    let ambiguous = Vec::from_iter(declarations.objects.extract_if(.., still_declared));
+    declarations.problems.extend(ambiguous.iter().map(|declared| {
+        let message = text!(
+            RenamedAppStillDeclared,
+            "names an app that is still declared; remove its manifest, or this annotation"
+        );
+        declared.rejection(Problem::new(format!("metadata.annotations[{}]", labels::RENAMED_FROM), message))
+    }));
     declarations.objects.sort_by_key(|declared| creation_order(&declared.key.kind));
     declarations.unreadable = (!unreadable_files.is_empty()).then(|| {
         let files = unreadable_files.into_iter().collect::<Vec<_>>().join(", ");

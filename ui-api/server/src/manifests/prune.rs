@@ -30,8 +30,10 @@ pub(super) struct Undeclared {
 
 impl Undeclared {
     pub(super) fn find(store: &Store, tree: &Declarations, source: &Source) -> Self {
-        let (declared, undeclared): (Vec<_>, Vec<_>) =
-            source.objects(store).into_iter().partition(|object| tree.declares(&object.key()));
+        let (declared, undeclared): (Vec<_>, Vec<_>) = source
+            .objects(store)
+            .into_iter()
+            .partition(|it| tree.declares(&it.key()) || tree.awaits_rename(store, &it.key()));
         let (built_in, mut objects): (Vec<_>, Vec<_>) =
             undeclared.into_iter().partition(|it| is_built_in(it));
         let protected = rules::find_protected(store, tree, &objects);

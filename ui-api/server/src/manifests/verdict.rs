@@ -47,7 +47,7 @@ pub async fn validate(store: &Store, tree: &Declarations, options: &SyncOptions)
         Err(error) => verdict.problems.push(Problem::new("", Text::detail(error))),
     }
     let before = Vec::from_iter(tree.objects.iter().map(|declared| scratch.get(&declared.key)));
-    let applier = Applier::new(&scratch, options.clone());
+    let applier = Applier::for_trial(&scratch, options.clone());
     let mut failed = applier.apply_all(tree.objects.iter().collect()).await;
     if options.prune && tree.unreadable.is_none() {
         let undeclared = Undeclared::find(&scratch, tree, &options.source);

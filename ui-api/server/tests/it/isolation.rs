@@ -218,6 +218,8 @@ fn own_tries(kind: &Kind, namespace: &str, name: &str, whole: &Value) -> Vec<Try
         Method::GET,
         format!("/hearth/v1/namespaces/{namespace}/apps/{name}/failed-update/web/logs"),
     ));
+    let rename = format!("/hearth/v1/namespaces/{namespace}/apps/{name}/rename");
+    tries.push(with(Method::POST, rename, JSON, &json!({ "to": "taken-away" })));
     let schedule = format!("/hearth/v1/namespaces/{namespace}/apps/{name}/schedules/export");
     tries
         .extend([one(Method::GET, format!("{schedule}/logs")), one(Method::POST, format!("{schedule}/run"))]);

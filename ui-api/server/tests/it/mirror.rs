@@ -85,6 +85,20 @@ async fn deletions_reach_agent_after_both_were_stopped() {
 }
 
 #[tokio::test]
+async fn declaration_follows_a_rename() {
+    let host = Host::new();
+    let agent = host.start_agent().await;
+    let server = host.start_sharing().await;
+    let spec = json!({ "instance": "0b9c1f0e-6a52-4c7e-9d1b-3f4a5b6c7d8e", "path": "data" });
+    let volume = create(&server.store, "Volume", "diary-data", spec).await;
+    let has_name = |name: &str| agent.store.by_uid(volume.uid()).is_some_and(|copy| copy.name() == name);
+    eventually("the Volume is declared", async || has_name("diary-data")).await;
+    let (old, options) = ((&volume.key(), volume.uid()), WriteOptions::default());
+    server.store.rename(old, "journal-data", &options, |it: &Object| Ok(it.clone())).await.unwrap();
+    eventually("it has its new name", async || has_name("journal-data")).await;
+}
+
+#[tokio::test]
 async fn other_store_is_refused_and_deletes_nothing() {
     let host = Host::new();
     let agent = host.start_agent().await;

@@ -172,6 +172,23 @@ struct Transition<'a> {
     reverted: BTreeSet<Key>,
 }
 
+impl Transition<'_> {
+    /// The key that an object has after the change. It differs only for a renamed app.
+    fn key_after<'a>(&'a self, key: &'a Key) -> &'a Key {
+        find_renamed(key, &self.before, &self.after)
+    }
+
+    fn key_before<'a>(&'a self, key: &'a Key) -> &'a Key {
+        find_renamed(key, &self.after, &self.before)
+    }
+}
+
+fn find_renamed<'a>(key: &'a Key, from: &State, to: &'a State) -> &'a Key {
+    let app = from.objects.get(key).filter(|_| key.kind == "App" && !to.objects.contains_key(key));
+    let found = app.and_then(|app| to.objects.iter().find(|(_, other)| other.uid() == app.uid()));
+    found.map_or(key, |(key, _)| key)
+}
+
 /// Simulates the change, and returns its effects with the most serious ones first.
 ///
 /// # Errors

@@ -179,7 +179,7 @@ impl LinuxFiles {
 #[async_trait]
 impl Files for LinuxFiles {
     async fn list(&self, at: &FileRef, page: Page) -> Result<Option<Listing>, BackendError> {
-        self.run_read(&self.calls, at, move |top, path| read::list(top, path, page)).await
+        self.run_read(&self.calls, at, move |top, path| read::list(top, path, &page)).await
     }
 
     async fn search(&self, at: &FileRef, text: &str) -> Result<SearchResult, BackendError> {

@@ -83,14 +83,19 @@ impl KeptApp {
     /// # Errors
     /// Those of [`Self::check_owner`], or a storage error.
     pub async fn attach(&self, store: &Store) -> Result<(), WriteError> {
+        self.attach_as(store, self.record.app.name()).await
+    }
+
+    /// `app` is the name of the App that gets the data.
+    pub(super) async fn attach_as(&self, store: &Store, app: &str) -> Result<(), WriteError> {
         self.check_owner(store).await?;
-        let Key { namespace, name: app, .. } = self.record.app.key();
-        let volume = |name: &str| Key::of::<Volume>(namespace.as_str(), name);
-        let recorded = self.record.children.iter().filter(|child| child.is::<Volume>());
-        let mut uids = Vec::from_iter(recorded.map(|child| (volume(child.name()), child.uid().to_owned())));
+        let volume = |path: &str| Key::of::<Volume>(self.record.app.key().namespace, child_name(app, path));
+        let reserve =
+            |child: &Object| Some((volume(&child.spec_of::<Volume>()?.path), child.uid().to_owned()));
+        let mut uids = Vec::from_iter(self.record.children.iter().filter_map(reserve));
         for listed in &self.data_dirs {
             if uids.iter().all(|(_, uid)| *uid != listed.marker) {
-                uids.push((volume(&child_name(&app, &listed.data_dir.path)), listed.marker.clone()));
+                uids.push((volume(&listed.data_dir.path), listed.marker.clone()));
             }
         }
         uids.retain(|(_, uid)| store.by_uid(uid).is_none());

@@ -16,10 +16,10 @@ use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::core::Namespace;
 use hearth_kinds::{App, Container, DataPolicy, Database, HOUSEHOLD, Machine, User};
 use hearth_meta::Text;
-use hearth_meta::labels::KEPT_APPS;
+use hearth_meta::labels::{KEPT_APPS, RENAMED_FROM};
 use hearth_meta::node::{MAIN, node_of};
 
-use super::{KeptCopies, KeptCopy, ignored_ids};
+use super::{KeptCopies, KeptCopy, annotation, ignored_ids};
 use crate::apps::app::data_changes::check_reinstall;
 use crate::apps::app::{AppController, AppObservation, RECORD, Record};
 use crate::support::errors::unavailable;
@@ -173,10 +173,14 @@ impl AppController {
         Ok(copies)
     }
 
-    /// The records of apps with this name that have data but no object.
+    /// The records of apps with this name, or the name in `RENAMED_FROM`, that have data but no object.
     async fn read_records(&self, desired: &Desired<App>, node: &str) -> Result<Vec<Record>, BackendError> {
         let (backends, key) =
             (self.machines.backends(node)?, Key::of::<App>(desired.namespace(), desired.name()));
+        let old_name = annotation(&desired.object.metadata, RENAMED_FROM);
+        let keys = Vec::from_iter(
+            old_name.map(|name| Key::of::<App>(desired.namespace(), name)).into_iter().chain([key]),
+        );
         let mut records = Vec::new();
         for instance in backends.instance_files.list_instances().await? {
             // Hearth's own instances, such as the proxy's, are not named after a UID.
@@ -185,7 +189,7 @@ impl AppController {
             }
             let files = backends.instance_files.load_files(&instance).await?;
             let record = files.and_then(|files| Record::parse(files.get(RECORD)?).ok());
-            if let Some(record) = record.filter(|it| it.app.uid() == instance && it.app.key() == key)
+            if let Some(record) = record.filter(|it| it.app.uid() == instance && keys.contains(&it.app.key()))
                 && has_kept_data(&backends, &record).await?
             {
                 records.push(record);

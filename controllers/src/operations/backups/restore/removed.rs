@@ -190,6 +190,7 @@ pub async fn check_restore(
             return Err(describe_removal().into());
         }
         let mut description = Description::parse(&text)?;
+        crate::operations::backups::renamed::follow_rename(store, &mut description);
         revoked::restrict_app(store, restore, &mut description, None).await?;
         let status = ItemStatus { item: item.to_owned(), ..ItemStatus::default() };
         app::check_fits_replicas(store, restore, &description, &status)?;

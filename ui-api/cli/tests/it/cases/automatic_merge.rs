@@ -109,6 +109,7 @@ const HARMLESS: &[&[Replacement<'_>]] = &[
     &[("shares.yaml", "write: [anna], read: [ben]", "read: [anna]")],
     &[("backups.yaml", "{ at: \"03:30\" }", "{ at: \"04:00\" }\n  keep: { daily: 60 }")],
     &[("README.md", "", "# Home")],
+    &[(NEWS, "name: news }", "name: reader, annotations: { hearth.dev/renamed-from: news } }")],
 ];
 
 /// Returns the output if the check misses the mistake.

@@ -24,11 +24,8 @@ const SMALLEST_PIECE = 2 ** 20;
 /** The network rests after each piece until the disk has it. The browser reads a piece while it sends it. */
 const LARGEST_PIECE = 1024 * SMALLEST_PIECE;
 const PIECE_MILLISECONDS = 3000;
-/** Leaves a part of the session's 50 requests a second to the rest of the page. */
-const GAP_MILLISECONDS = 28;
 const LONGEST_WAIT_MILLISECONDS = 10_000;
 const MAX_CONFLICTS = 8;
-let nextRequestAt = 0;
 
 type UploadQuery = Partial<QueryOf<'PUT /hearth/v1/files/{share}/upload'>>;
 
@@ -36,12 +33,6 @@ const locate = ({ share, path, file }: Transfer, more?: UploadQuery) => ({
   path: { share },
   query: { path, bytes: file.size, modified: Math.max(Math.floor(file.lastModified / 1000), 0), ...more },
 });
-
-async function waitForGap(): Promise<void> {
-  const wait = nextRequestAt - performance.now();
-  nextRequestAt = Math.max(nextRequestAt, performance.now()) + GAP_MILLISECONDS;
-  if (wait > 0) await pause(wait);
-}
 
 const loadProgress = (transfer: Transfer, cancelled: AbortSignal) =>
   call('GET /hearth/v1/files/{share}/upload', {
@@ -71,7 +62,6 @@ export async function sendFile(
   };
   for (;;) {
     try {
-      await waitForGap();
       let answer: Schemas['FileUpload'];
       if (offset === undefined) answer = await loadProgress(transfer, signal);
       else if (offset === 0 && isFirstAttempt) answer = await put(0, file, file.size > SMALLEST_PIECE);

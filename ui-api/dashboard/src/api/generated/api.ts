@@ -48,7 +48,7 @@ export interface Endpoints {
   "POST /hearth/v1/files/{share}/copy": { path: { share: string; }; body: Schemas["FileTransfer"]; response: Schemas["FileChange"]; };
   "POST /hearth/v1/files/{share}/create-folder": { path: { share: string; }; body: Schemas["FileRequest"]; response: Schemas["FileChange"]; };
   "POST /hearth/v1/files/{share}/delete": { path: { share: string; }; body: Schemas["FileDeletion"]; response: Schemas["FileChange"]; };
-  "GET /hearth/v1/files/{share}/entries": { path: { share: string; }; query?: { descending?: boolean; limit?: number; offset?: number; order?: Schemas["FileOrder"]; path?: string; text?: string; trash?: boolean; }; response: Schemas["FilePage"]; };
+  "GET /hearth/v1/files/{share}/entries": { path: { share: string; }; query?: { after?: string; descending?: boolean; limit?: number; offset?: number; order?: Schemas["FileOrder"]; path?: string; text?: string; trash?: boolean; }; response: Schemas["FilePage"]; };
   "GET /hearth/v1/files/{share}/entry": { path: { share: string; }; query?: { download?: boolean; path?: string; ticket?: string; trash?: boolean; version?: string; }; response: Schemas["FileEntry"]; };
   "GET /hearth/v1/files/{share}/links": { path: { share: string; }; response: Schemas["LinkOptions"]; };
   "POST /hearth/v1/files/{share}/links": { path: { share: string; }; body: Schemas["LinkRequest"]; response: Schemas["NewLink"]; };
@@ -56,7 +56,7 @@ export interface Endpoints {
   "POST /hearth/v1/files/{share}/move": { path: { share: string; }; body: Schemas["FileTransfer"]; response: Schemas["FileChange"]; };
   "GET /hearth/v1/files/{share}/preview": { path: { share: string; }; query?: { download?: boolean; path?: string; ticket?: string; trash?: boolean; version?: string; }; };
   "POST /hearth/v1/files/{share}/restore": { path: { share: string; }; body: Schemas["FileRequest"]; response: Schemas["FileChange"]; };
-  "GET /hearth/v1/files/{share}/search": { path: { share: string; }; query?: { descending?: boolean; limit?: number; offset?: number; order?: Schemas["FileOrder"]; path?: string; text?: string; trash?: boolean; }; response: Schemas["FoundFiles"]; };
+  "GET /hearth/v1/files/{share}/search": { path: { share: string; }; query?: { after?: string; descending?: boolean; limit?: number; offset?: number; order?: Schemas["FileOrder"]; path?: string; text?: string; trash?: boolean; }; response: Schemas["FoundFiles"]; };
   "GET /hearth/v1/files/{share}/text": { path: { share: string; }; query?: { path?: string; value?: string; }; response: Schemas["FileText"]; };
   "PUT /hearth/v1/files/{share}/text": { path: { share: string; }; query?: { path?: string; value?: string; }; body: Schemas["FileTextChange"]; response: Schemas["FileText"]; };
   "GET /hearth/v1/files/{share}/thumbnail": { path: { share: string; }; query?: { download?: boolean; path?: string; ticket?: string; trash?: boolean; version?: string; }; };
@@ -105,6 +105,7 @@ export interface Endpoints {
   "GET /hearth/v1/namespaces/{namespace}/apps/{name}/failed-update/{service}/logs": { path: { namespace: string; name: string; service: string; }; query?: { after?: string; follow?: boolean; head?: number; redact?: boolean; search?: string; since?: string; tail?: number; timestamps?: boolean; until?: string; }; };
   "GET /hearth/v1/namespaces/{namespace}/apps/{name}/oidc": { path: { namespace: string; name: string; }; response: Schemas["OidcClient"]; };
   "POST /hearth/v1/namespaces/{namespace}/apps/{name}/oidc": { path: { namespace: string; name: string; }; body: Schemas["OidcChange"]; response: Schemas["OidcClient"]; };
+  "POST /hearth/v1/namespaces/{namespace}/apps/{name}/rename": { path: { namespace: string; name: string; }; body: Schemas["RenameOptions"]; response: void; };
   "POST /hearth/v1/namespaces/{namespace}/apps/{name}/rollback": { path: { namespace: string; name: string; }; body: Schemas["RollbackOptions"]; response: Schemas["RollbackPlan"]; };
   "GET /hearth/v1/namespaces/{namespace}/apps/{name}/schedules/{schedule}/logs": { path: { namespace: string; name: string; schedule: string; }; query?: { after?: string; follow?: boolean; head?: number; redact?: boolean; search?: string; since?: string; tail?: number; timestamps?: boolean; until?: string; }; };
   "POST /hearth/v1/namespaces/{namespace}/apps/{name}/schedules/{schedule}/run": { path: { namespace: string; name: string; schedule: string; }; response: Schemas["RequestedRun"]; };
@@ -181,7 +182,7 @@ export interface Endpoints {
   "POST /hearth/v1/visits": { body: Schemas["VisitRequest"]; response: Schemas["LinkVisit"]; };
   "GET /hearth/v1/visits/{id}/archive": { path: { id: string; }; query?: { name?: string[]; path?: string; }; };
   "GET /hearth/v1/visits/{id}/content": { path: { id: string; }; query?: { download?: boolean; path?: string; version?: string; }; };
-  "GET /hearth/v1/visits/{id}/entries": { path: { id: string; }; query?: { offset?: number; path?: string; }; response: Schemas["FilePage"]; };
+  "GET /hearth/v1/visits/{id}/entries": { path: { id: string; }; query?: { after?: string; offset?: number; path?: string; }; response: Schemas["FilePage"]; };
   "GET /hearth/v1/visits/{id}/preview": { path: { id: string; }; query?: { download?: boolean; path?: string; version?: string; }; };
   "GET /hearth/v1/visits/{id}/thumbnail": { path: { id: string; }; query?: { download?: boolean; path?: string; version?: string; }; };
   "GET /hearth/v1/visits/{id}/upload": { path: { id: string; }; query: { bytes: number; key?: string; modified?: number; name: string; offset?: number; }; response: Schemas["VisitUpload"]; };
@@ -1068,9 +1069,11 @@ export interface Schemas {
     version: string;
   };
   FileListQuery: {
+    /** The previous page's `next`. Unlike with `offset`, files that are added or removed meanwhile shift no others. @default null */
+    after?: string | null;
     /** @default false */
     descending?: boolean;
-    /** The page size, 100 by default. A search is neither paged nor sorted. @default null */
+    /** The page size, 100 by default and at most 16,000. A search is neither paged nor sorted. @default null */
     limit?: number | null;
     /** @default 0 */
     offset?: number;
@@ -1093,6 +1096,8 @@ export interface Schemas {
     items: Schemas["FileEntry"][];
     /** The missing Debian packages that some of these files need for a thumbnail or preview. */
     missingPrograms?: string[];
+    /** Pass this as `after` to get the next page. The last page has none. */
+    next?: string;
     /** In the recycle bin: the files that were purged early in the last 30 days, because the disk was low on space. */
     purged?: Schemas["PurgedFiles"];
     /** The number of entries that are not listed: symlinks, special files and names that are not valid UTF-8. */
@@ -3146,6 +3151,13 @@ export interface Schemas {
     /** `false` keeps the objects without asking again. */
     remove: boolean;
   };
+  /** The request to rename an app. */
+  RenameOptions: {
+    /** Only checks whether the app can be renamed. @default false */
+    dryRun?: boolean;
+    /** The new name. */
+    to: string;
+  };
   Report: {
     checks: Schemas["Check"][];
     /** True if no check failed. Warnings do not count. */
@@ -3999,6 +4011,8 @@ export interface Schemas {
     version?: string;
   };
   VisitListQuery: {
+    /** The previous page's `next`. @default null */
+    after?: string | null;
     /** @default 0 */
     offset?: number;
     /** Relative to the linked folder. @default "" */

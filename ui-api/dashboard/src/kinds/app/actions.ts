@@ -1,6 +1,6 @@
 /** What users ask of an app. Each writes the object; Hearth does the rest and the live objects show it. */
 
-import { request } from '../../api/client';
+import { call, request } from '../../api/client';
 import { type App, objectPath } from '../../api/resources';
 import { serverNow } from '../../lib/clock';
 import { t } from '../../texts/texts';
@@ -23,6 +23,10 @@ export function restartApp(app: App): Promise<App> {
   return patchApp(app, {
     metadata: { annotations: { 'hearth.dev/restart-requested-at': serverNow().toISOString() } },
   });
+}
+
+export async function renameApp({ metadata: { namespace = '', name } }: App, to: string): Promise<void> {
+  await call('POST /hearth/v1/namespaces/{namespace}/apps/{name}/rename', { path: { namespace, name }, body: { to } });
 }
 
 /** Without an end the pause is lifted. */

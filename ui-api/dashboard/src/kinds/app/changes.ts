@@ -43,6 +43,8 @@ function actionOf(verb: Change['verb'], all: Difference[]): string {
     differences.some(({ field, desired }) => desired && field.includes(name)),
   );
   if (request) return request[1];
+  const formerName = differences.find(({ field }) => field.includes('hearth.dev/former-name'))?.desired;
+  if (formerName) return texts.renamed(formerName);
   const machine = differences.find(({ field }) => field === 'spec.node')?.desired;
   if (machine) return t.machines.move.changed(machine);
   const [first] = differences;

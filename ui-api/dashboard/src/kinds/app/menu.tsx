@@ -1,7 +1,7 @@
 /** Everything that can be done with an app, behind its `⋯` button. */
 
 import { Menu } from '@mantine/core';
-import { Download, Ellipsis, Pause, Play, RefreshCw, RotateCw, Settings2, Square, Trash2 } from 'lucide-react';
+import { Download, Ellipsis, Pause, Pencil, Play, RefreshCw, RotateCw, Settings2, Square, Trash2 } from 'lucide-react';
 import { useRef, useState } from 'react';
 import type { App } from '../../api/resources';
 import { useAction } from '../../components/use-action';
@@ -14,6 +14,7 @@ import { Failure } from '../../ui/states';
 import { canRestart, checkNow, pauseRepairs, startApp, stopApp } from './actions';
 import { PauseDialog } from './pause-dialog';
 import { RemoveDialog } from './remove-dialog';
+import { RenameDialog } from './rename-dialog';
 import { RestartDialog } from './restart-dialog';
 import { appName, pausedUntil } from './status';
 import { UpdateSheet } from './updates/update-sheet';
@@ -40,7 +41,7 @@ export function AppMenu(props: AppMenuProps) {
 }
 
 function UsedMenu({ app, hasDetails = true }: AppMenuProps) {
-  const [dialog, setDialog] = useState<'remove' | 'pause' | 'restart' | 'update'>();
+  const [dialog, setDialog] = useState<'remove' | 'pause' | 'rename' | 'restart' | 'update'>();
   const isStopped = app.spec.state === 'Stopped';
   const isPaused = pausedUntil(app, useNow()) !== undefined;
   const power = useAction(() => (isStopped ? startApp(app) : stopApp(app)));
@@ -94,6 +95,9 @@ function UsedMenu({ app, hasDetails = true }: AppMenuProps) {
               {menu.pause}
             </Menu.Item>
           )}
+          <Menu.Item disabled={off} onClick={() => setDialog('rename')} leftSection={<Pencil className="i" />}>
+            {menu.rename}
+          </Menu.Item>
           <Menu.Divider />
           <Menu.Item
             disabled={off}
@@ -112,6 +116,7 @@ function UsedMenu({ app, hasDetails = true }: AppMenuProps) {
       )}
       {dialog === 'update' && <UpdateSheet app={app} onClose={() => setDialog(undefined)} />}
       {dialog === 'restart' && <RestartDialog app={app} onClose={() => setDialog(undefined)} />}
+      {dialog === 'rename' && <RenameDialog app={app} onClose={() => setDialog(undefined)} />}
       {dialog === 'remove' && <RemoveDialog app={app} onClose={() => setDialog(undefined)} />}
       {dialog === 'pause' && <PauseDialog app={app} onClose={() => setDialog(undefined)} />}
     </>

@@ -45,8 +45,16 @@ export const app: Translation['app'] = {
     check: 'Jetzt prüfen',
     pause: 'Auto-Reparatur pausieren',
     resume: 'Auto-Reparatur fortsetzen',
+    rename: 'Umbenennen',
     remove: 'Entfernen',
     failed: 'Aktion fehlgeschlagen',
+  },
+  rename: {
+    title: (name) => `${name} umbenennen`,
+    text: 'Die App startet neu. Ihre Daten, Sicherungen und ihre URL bleiben erhalten.',
+    name: 'Neuer Name',
+    hint: 'Kleinbuchstaben, Ziffern und Bindestriche. Um nur den Namen im Dashboard zu ändern, lege unter Konfiguration einen Anzeigenamen fest.',
+    unchanged: 'Gib einen anderen Namen ein.',
   },
   restart: {
     title: (name) => `${name} neu starten?`,

@@ -172,6 +172,7 @@ export const details: Translation['details'] = {
     stopped: 'hat die App gestoppt',
     paused: 'hat die Auto-Reparatur pausiert',
     resumed: 'hat die Auto-Reparatur fortgesetzt',
+    renamed: (from) => `hat sie umbenannt (vorher ${from})`,
     oneOffStarted: 'hat einen Einmal-Container gestartet',
     oneOffRemoved: 'hat einen Einmal-Container entfernt',
     requests: {

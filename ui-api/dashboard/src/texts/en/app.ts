@@ -44,8 +44,16 @@ export const app = {
     check: 'Check now',
     pause: 'Pause auto-repair',
     resume: 'Resume auto-repair',
+    rename: 'Rename',
     remove: 'Remove',
     failed: 'The action failed',
+  },
+  rename: {
+    title: (name: string) => `Rename ${name}`,
+    text: 'The app restarts. It keeps its data, backups and URL.',
+    name: 'New name',
+    hint: 'Lowercase letters, digits and hyphens. To change only the name shown in the dashboard, set a display name under Configuration.',
+    unchanged: 'Enter a different name.',
   },
   restart: {
     title: (name: string) => `Restart ${name}?`,

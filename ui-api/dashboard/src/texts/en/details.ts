@@ -171,6 +171,7 @@ export const details = {
     stopped: 'stopped it',
     paused: 'paused auto-repair',
     resumed: 'resumed auto-repair',
+    renamed: (from: string) => `renamed it from ${from}`,
     oneOffStarted: 'started a one-off container',
     oneOffRemoved: 'removed a one-off container',
     requests: {

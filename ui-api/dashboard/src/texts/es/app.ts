@@ -45,8 +45,16 @@ export const app: Translation['app'] = {
     check: 'Comprobar ahora',
     pause: 'Pausar reparación automática',
     resume: 'Reanudar reparación automática',
+    rename: 'Cambiar nombre',
     remove: 'Quitar',
     failed: 'La acción falló',
+  },
+  rename: {
+    title: (name) => `Cambiar el nombre de ${name}`,
+    text: 'La app se reinicia. Conserva sus datos, sus copias de seguridad y su URL.',
+    name: 'Nuevo nombre',
+    hint: 'Letras minúsculas, dígitos y guiones. Para cambiar solo el nombre que se ve en el panel, define un nombre visible en Configuración.',
+    unchanged: 'Escribe un nombre distinto.',
   },
   restart: {
     title: (name) => `¿Reiniciar ${name}?`,

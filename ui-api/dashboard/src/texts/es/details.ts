@@ -172,6 +172,7 @@ export const details: Translation['details'] = {
     stopped: 'la detuvo',
     paused: 'pausó la reparación automática',
     resumed: 'reanudó la reparación automática',
+    renamed: (from) => `le cambió el nombre (antes ${from})`,
     oneOffStarted: 'inició un contenedor de un solo uso',
     oneOffRemoved: 'eliminó un contenedor de un solo uso',
     requests: {

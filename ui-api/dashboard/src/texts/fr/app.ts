@@ -47,8 +47,16 @@ export const app: Translation['app'] = {
     check: 'Vérifier maintenant',
     pause: 'Suspendre la réparation automatique',
     resume: 'Reprendre la réparation automatique',
+    rename: 'Renommer',
     remove: 'Retirer',
     failed: 'L’action a échoué',
+  },
+  rename: {
+    title: (name) => `Renommer ${name}`,
+    text: 'L’appli redémarre. Elle conserve ses données, ses sauvegardes et son URL.',
+    name: 'Nouveau nom',
+    hint: 'Lettres minuscules, chiffres et traits d’union. Pour ne changer que le nom affiché dans le tableau de bord, définissez un nom d’affichage sous Configuration.',
+    unchanged: 'Saisissez un autre nom.',
   },
   restart: {
     title: (name) => `Redémarrer ${name} ?`,

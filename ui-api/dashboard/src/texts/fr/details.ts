@@ -173,6 +173,7 @@ export const details: Translation['details'] = {
     stopped: 'a arrêté l’appli',
     paused: 'a suspendu la réparation automatique',
     resumed: 'a repris la réparation automatique',
+    renamed: (from) => `l’a renommée (auparavant ${from})`,
     oneOffStarted: 'a démarré un conteneur éphémère',
     oneOffRemoved: 'a supprimé un conteneur éphémère',
     requests: {

@@ -266,7 +266,20 @@ impl Observer<'_> {
         let (usual, digest) = (secret_name(&observed.name), spec_hash(&source.package));
         let values = observed.earlier_spec().into_iter().flat_map(|spec| &spec.values);
         let mut used = values.filter_map(|value| Some(&value.value_from.as_ref()?.secret_key_ref.name));
-        let of_kept_data = used.find(|name| name.starts_with(&usual));
+        // A renamed app keeps the Secret with its first name, which a new app of that name must not get.
+        let apps = self.store.list(&Query::of::<App>().in_namespace(self.namespace)).items;
+        let is_of_other_app = |name: &str| {
+            let others = apps
+                .iter()
+                .filter(|app| app.name() != observed.name && app.annotation(labels::FORMER_NAME).is_some());
+            let mut values = others.filter_map(|app| app.spec_of::<App>()).flat_map(|spec| &spec.values);
+            values.any(|value| value.value_from.as_ref().is_some_and(|from| from.secret_key_ref.name == name))
+        };
+        let is_generated = |name: &str| {
+            name.contains(&secret_name(""))
+                && self.store.get(&self.key("Secret", name)).is_some_and(|it| is_from(&it, source))
+        };
+        let of_kept_data = used.find(|name| name.starts_with(&usual) || is_generated(name));
         let is_own = |secret: &Object| {
             source.catalog_name.is_some()
                 || of_kept_data.is_some_and(|name| name == secret.name())
@@ -275,7 +288,9 @@ impl Observer<'_> {
         };
         // The data of an earlier move needs its Secret as it is.
         let is_taken = request.import.is_some() && observed.has_unrelated_data;
-        let can_use = |secret: &Object| !is_taken && is_from(secret, source) && is_own(secret);
+        let can_use = |secret: &Object| {
+            !is_taken && is_from(secret, source) && is_own(secret) && !is_of_other_app(secret.name())
+        };
         observed.secret_name = self.usable_name("Secret", of_kept_data.unwrap_or(&usual), can_use);
         let secret = self.store.get(&self.key("Secret", &observed.secret_name));
         observed.has_secret = secret.is_some();

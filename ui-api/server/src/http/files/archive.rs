@@ -10,7 +10,7 @@ use axum::response::{IntoResponse, Response};
 use futures::TryStreamExt as _;
 use hearth_api::endpoints::files::{DownloadArchive, DownloadVisitArchive};
 use hearth_api::files::FileQuery;
-use hearth_backends::files::{FileInfo, FileRef, Page, changed_meanwhile, not_found};
+use hearth_backends::files::{FileInfo, FileRef, not_found};
 use hearth_meta::{Timestamp, text};
 use hearth_wire::ApiError;
 use k8s_openapi::jiff::tz::TimeZone;
@@ -22,7 +22,7 @@ use super::content;
 use super::query::SharedQuery;
 use super::share::{OpenShare, Readable, parse};
 use crate::endpoint::Reads;
-use crate::files::{read_blocks, refusal};
+use crate::files::{list_all, read_blocks, refusal};
 
 const MAX_NAMES: usize = 200;
 /// The list at the end of a zip file is kept in memory.
@@ -42,23 +42,9 @@ impl Write for Output {
     }
 }
 
-/// All entries of a directory. If it changes between two pages, one could be missed, so that is an error.
-async fn list_all(share: &OpenShare, at: &FileRef) -> Result<Vec<FileInfo>, ApiError> {
-    let (mut all, mut total) = (Vec::new(), None);
-    loop {
-        let page = Page { offset: all.len(), limit: Page::MAX_ENTRIES, ..Page::default() };
-        let listing = share.backends.files.list(at, page).await.map_err(refusal)?;
-        let listing = listing.ok_or_else(|| refusal(not_found(&at.path)))?;
-        if *total.get_or_insert(listing.total) != listing.total
-            || listing.entries.is_empty() && all.len() < listing.total
-        {
-            return Err(refusal(changed_meanwhile(&at.path)));
-        }
-        all.extend(listing.entries);
-        if all.len() >= listing.total {
-            return Ok(all);
-        }
-    }
+async fn list_entries(share: &OpenShare, at: &FileRef) -> Result<Vec<FileInfo>, ApiError> {
+    let listing = list_all(share.backends.files.as_ref(), at, usize::MAX).await.map_err(refusal)?;
+    Ok(listing.ok_or_else(|| refusal(not_found(&at.path)))?.entries)
 }
 
 // `Query` cannot read a repeated parameter, so the handler takes each `name` from the raw query.
@@ -81,7 +67,7 @@ pub(super) async fn download(
             limit = MAX_NAMES
         )));
     }
-    let mut entries = if names.is_empty() { list_all(&share, &top).await? } else { Vec::new() };
+    let mut entries = if names.is_empty() { list_entries(&share, &top).await? } else { Vec::new() };
     for name in names {
         let at = top.at(top.path.join(parse(&name)?.as_str()).map_err(refusal)?);
         entries.push(FileInfo { name, ..share.get(&at).await? });
@@ -89,7 +75,7 @@ pub(super) async fn download(
     let mut next = 0;
     while let Some(FileInfo { name, is_directory, .. }) = entries.get(next).cloned() {
         if is_directory {
-            let inner = list_all(&share, &top.at(top.path.join(&name).map_err(refusal)?)).await?;
+            let inner = list_entries(&share, &top.at(top.path.join(&name).map_err(refusal)?)).await?;
             entries
                 .extend(inner.into_iter().map(|it| FileInfo { name: format!("{name}/{}", it.name), ..it }));
         }

@@ -8,7 +8,7 @@ use axum::extract::Query;
 use axum::{Extension, Json, Router};
 use hearth_api::endpoints::files as api;
 use hearth_api::versions::{EarlierEntry, EarlierFolder, FileVersion, FileVersions, VersionQuery};
-use hearth_backends::files::{FileRef, Order, Page};
+use hearth_backends::files::FileRef;
 use hearth_backends::repositories::{MAX_ENTRIES, SavedFile};
 use hearth_backends::saved_item::SavedItem;
 use hearth_meta::{Timestamp, text};
@@ -16,7 +16,7 @@ use hearth_wire::ApiError;
 
 use super::share::OpenShare;
 use crate::endpoint::Routes;
-use crate::files::refusal;
+use crate::files::{list_all, refusal};
 use crate::http::state::ServerAuthorizer;
 
 mod history;
@@ -126,15 +126,6 @@ async fn browse(share: &OpenShare, at: &FileRef, version: &str) -> Result<Earlie
 
 /// The names in a folder today.
 async fn list_names(share: &OpenShare, at: &FileRef) -> Result<BTreeSet<String>, ApiError> {
-    let (mut names, mut offset) = (BTreeSet::new(), 0);
-    loop {
-        let page = Page { offset, limit: usize::MAX, order: Order::default(), is_descending: false };
-        let listing = share.backends.files.list(at, page).await.map_err(refusal)?.unwrap_or_default();
-        let is_empty = listing.entries.is_empty();
-        offset += listing.entries.len();
-        names.extend(listing.entries.into_iter().map(|entry| entry.name));
-        if is_empty || offset >= listing.total {
-            return Ok(names);
-        }
-    }
+    let listing = list_all(share.backends.files.as_ref(), at, usize::MAX).await.map_err(refusal)?;
+    Ok(listing.unwrap_or_default().entries.into_iter().map(|entry| entry.name).collect())
 }

@@ -37,11 +37,12 @@ pub(super) fn find(transition: &Transition<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for item in transition.head.items() {
         let (key, kind) = (&item.object.key, &item.object.kind);
-        let [old, new] = [&transition.before, &transition.after]
-            .map(|state| state.objects.get(key).map_or(Value::Null, |object| object.to_value()));
+        let old_key = transition.key_before(key);
+        let [old, new] = [(&transition.before, old_key), (&transition.after, key)]
+            .map(|(state, key)| state.objects.get(key).map_or(Value::Null, |object| object.to_value()));
         let mut messages = compare(kind, &old, &new);
         // The server keeps some settings that a manifest omits, such as an app's sign-in.
-        if let Some(old_file) = transition.base.find(key) {
+        if let Some(old_file) = transition.base.find(old_key) {
             let [old, new] = [old_file, &item.manifest.value].map(|file| with_defaults(kind, file));
             let later = compare(kind, &old, &new).into_iter().filter(|message| !messages.contains(message));
             let later = Vec::from_iter(

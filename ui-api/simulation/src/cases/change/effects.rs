@@ -16,8 +16,13 @@ pub(super) fn find(transition: &Transition<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for item in head.items() {
         let (key, new) = (&item.object.key, &item.manifest.value);
-        let old = base.find(key);
+        let old_key = transition.key_before(key);
+        let old = base.find(old_key);
         match old {
+            _ if old_key != key => {
+                let message = format!("is renamed from {}, and restarts with its data", old_key.name);
+                findings.push(Finding::new(Effect::Recreated, key, message));
+            }
             None if after.objects.contains_key(key) && !before.objects.contains_key(key) => {
                 findings.push(Finding::new(Effect::Created, key, "is created"));
             }
@@ -39,7 +44,10 @@ pub(super) fn find(transition: &Transition<'_>) -> Vec<Finding> {
             });
         }
     }
-    let removed = base.items().map(|item| &item.object.key).filter(|key| head.find(key).is_none());
+    let removed = base
+        .items()
+        .map(|item| &item.object.key)
+        .filter(|key| head.find(transition.key_after(key)).is_none());
     findings.extend(removed.filter_map(|key| deletion(transition, key)));
     let containers: BTreeSet<&Key> =
         before.objects.keys().chain(after.objects.keys()).filter(|key| key.kind == "Container").collect();
@@ -82,10 +90,11 @@ fn data_move(transition: &Transition<'_>, key: &Key) -> Option<Finding> {
 
 /// The result of an app's update.
 fn app_update(transition: &Transition<'_>, key: &Key) -> Option<Finding> {
-    let [old, new] = [&transition.before, &transition.after].map(|state| {
-        let app = state.objects.get(key).filter(|object| object.is::<App>());
-        app.and_then(|app| app.status_of::<App>().cloned()).unwrap_or_default()
-    });
+    let [old, new] =
+        [(&transition.before, transition.key_before(key)), (&transition.after, key)].map(|(state, key)| {
+            let app = state.objects.get(key).filter(|object| object.is::<App>());
+            app.and_then(|app| app.status_of::<App>().cloned()).unwrap_or_default()
+        });
     let is_new =
         |update: &&UpdateStatus| old.update.as_ref().is_none_or(|old| old.started_at != update.started_at);
     let update = new.update.as_ref().filter(is_new)?;
@@ -128,8 +137,12 @@ fn container_effect(transition: &Transition<'_>, key: &Key) -> Option<Finding> {
     Some(Finding::new(effect, key, message))
 }
 
+/// A renamed app has its own line, so it doesn't count.
 fn has_owner_in(container: &Object, state: &super::State) -> bool {
-    container.owners().any(|uid| state.objects.values().any(|object| object.uid() == uid))
+    let is_named = |owner: &Object| {
+        container.metadata.owner_references.iter().flatten().any(|it| it.name == owner.name())
+    };
+    container.owners().any(|uid| state.objects.values().any(|object| object.uid() == uid && is_named(object)))
 }
 
 fn run_effect(old: &Object, new: &Object) -> Option<(Effect, &'static str)> {

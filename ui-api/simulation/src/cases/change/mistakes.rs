@@ -20,6 +20,7 @@ pub(super) fn find(transition: &Transition<'_>) -> Vec<Finding> {
     }
     for key in base.items().map(|item| &item.object.key) {
         let Some(old) = before.objects.get(key).filter(|object| object.is::<App>()) else { continue };
+        let key = transition.key_after(key);
         let messages = match after.objects.get(key) {
             Some(new) => {
                 let moved = find_moved_files(transition, old);
@@ -27,8 +28,10 @@ pub(super) fn find(transition: &Transition<'_>) -> Vec<Finding> {
             }
             None => Vec::from_iter(find_successor(transition, old).map(|successor| {
                 format!(
-                    "is deleted, and {} is installed from the same Compose file as a new app",
-                    display_name(successor)
+                    "is deleted, and {} is installed from the same Compose file as a new app; to rename it, add the annotation {}: {}",
+                    display_name(successor),
+                    hearth_meta::labels::RENAMED_FROM,
+                    key.name
                 )
             })),
         };

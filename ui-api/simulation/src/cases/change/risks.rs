@@ -12,6 +12,7 @@ pub(super) fn find(transition: &Transition<'_>) -> Vec<Finding> {
     for item in transition.base.items() {
         let (key, old_file) = (&item.object.key, &item.manifest.value);
         let Some(old) = transition.before.objects.get(key) else { continue };
+        let key = transition.key_after(key);
         let erased = erased_paths(transition, old);
         if !erased.is_empty() {
             let message = format!("loses the data in {} permanently", erased.join(", "));
@@ -41,7 +42,8 @@ pub(super) fn find(transition: &Transition<'_>) -> Vec<Finding> {
         findings.extend(messages.into_iter().map(|message| Finding::new(Effect::DataAtRisk, key, message)));
     }
     for key in transition.head.items().map(|item| &item.object.key) {
-        let before = transition.before.objects.get(key).and_then(|app| app.status_of::<App>());
+        let before =
+            transition.before.objects.get(transition.key_before(key)).and_then(|app| app.status_of::<App>());
         let is_new =
             |path: &String| before.is_none_or(|status| status.data.iter().all(|data| data.path != *path));
         for path in find_cached_databases(&transition.after, key).into_iter().filter(is_new) {

@@ -63,12 +63,11 @@ pub(super) fn read_directory(directory: &OwnedFd, needs_details: bool) -> Result
     Ok(Listing { total: listing.entries.len(), ..listing })
 }
 
-pub(super) fn list(top: &Top, path: &FilePath, page: Page) -> Result<Option<Listing>, BackendError> {
+pub(super) fn list(top: &Top, path: &FilePath, page: &Page) -> Result<Option<Listing>, BackendError> {
     let Some(directory) = top.find_directory(path)? else { return Ok(None) };
-    let all = read_directory(&directory, page.order != Order::Name)?;
-    let entries = page.select(all.entries).into_iter();
-    let entries = entries.filter_map(|entry| find_entry(&directory, &entry.name).transpose());
-    Ok(Some(Listing { entries: entries.collect::<Result<_, _>>()?, ..all }))
+    let listing = page.select(read_directory(&directory, page.order != Order::Name)?);
+    let entries = listing.entries.iter().filter_map(|entry| find_entry(&directory, &entry.name).transpose());
+    Ok(Some(Listing { entries: entries.collect::<Result<_, _>>()?, ..listing }))
 }
 
 /// Level by level, so that a search that ends early has the nearest results.

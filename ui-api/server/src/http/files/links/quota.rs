@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use axum::http::StatusCode;
 use hearth_backends::BackendError;
-use hearth_backends::files::{FileInfo, FilePath, FileRef, Page};
+use hearth_backends::files::{FileInfo, FilePath, FileRef};
 use hearth_kinds::ShareLink;
 use hearth_meta::{Text, Timestamp, text};
 use hearth_wire::ApiError;
@@ -115,16 +115,9 @@ async fn list_paused(
     let age = |file: &FileInfo| {
         Timestamp::from_second(file.modified).map_or(0, |time| share.store().age_of(time).as_secs())
     };
-    let (mut files, mut page) = (Vec::new(), Page { limit: Page::MAX_ENTRIES, ..Page::default() });
-    while let Some(listing) = share.backends.files.list(&directory, page).await? {
-        files.extend(
-            listing.entries.into_iter().filter(|it| !progress::is_record(&it.name) && is_paused(&it.name)),
-        );
-        page.offset += page.limit;
-        if page.offset >= listing.total {
-            break;
-        }
-    }
+    let listing = crate::files::list_all(share.backends.files.as_ref(), &directory, usize::MAX).await?;
+    let mut files = listing.unwrap_or_default().entries;
+    files.retain(|it| !progress::is_record(&it.name) && is_paused(&it.name));
     let (abandoned, paused): (Vec<_>, Vec<_>) =
         files.into_iter().partition(|file| age(file) > ABANDONED_AFTER_SECONDS);
     for file in abandoned {

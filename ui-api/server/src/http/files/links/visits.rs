@@ -48,7 +48,8 @@ const MAX_REQUEST_BYTES: usize = 2048;
 /// An answer of this size fits into the connection, even if the visitor does not read it.
 const SMALL_ANSWER_BYTES: u64 = 64 << 10;
 /// Files has further ones, such as the recycle bin and orders that read every file.
-const PARAMETERS: [&str; 8] = ["path", "offset", "version", "download", "name", "bytes", "modified", "key"];
+const PARAMETERS: [&str; 9] =
+    ["path", "after", "offset", "version", "download", "name", "bytes", "modified", "key"];
 /// It also covers PDF, which Files shows without a sandbox.
 const FILE_POLICY: &str = "sandbox; script-src 'none'; frame-ancestors 'none'";
 

@@ -81,6 +81,8 @@ function video(src, poster) {
 function showFolder(visit, path, openFolder) {
   /** @type {Entry[]} */
   const entries = [];
+  /** @type {{ after?: string }} */
+  const position = {};
   const wall = element('ul', { className: 'wall' });
   const more = button(t.more, () => void load());
   const all = mainLink(t.downloadAll, urlOf(visit, 'archive', { path }));
@@ -90,13 +92,14 @@ function showFolder(visit, path, openFolder) {
   async function load() {
     more.hidden = true;
     try {
-      const { items, total } = await request(urlOf(visit, 'entries', { path, offset: entries.length }));
+      const { items, total, next } = await request(urlOf(visit, 'entries', { path, ...position }));
+      position.after = next;
       entries.push(...items);
       const tiles = items.map((/** @type {Entry} */ entry) => tile(visit, entry, entries, openFolder));
       wall.append(...tiles.map((/** @type {HTMLElement} */ each) => element('li', {}, each)));
       all.hidden = total === 0;
       if (total === 0) wall.replaceWith(element('p', {}, t.empty));
-      more.hidden = items.length === 0 || entries.length >= total;
+      more.hidden = !next;
       const waiting = tiles.map((each, index) => [each, items[index]]).filter(([, entry]) => entry.hasThumbnail);
       for (let count = 0; count < PARALLEL; count++) void loadThumbnails(visit, waiting);
     } catch ({ reason }) {
