@@ -10,6 +10,8 @@ const EXAMPLES = readFileSync(`${import.meta.dirname}/reasons.jsonl`, 'utf8')
   .trim()
   .split('\n');
 
+const OTHER_NAMES: Record<string, string> = { immich: 'Immich', homelab: 'homelab' };
+
 const TITLES_WITH_MACHINE: Record<string, string> = {
   ApprovalOnMachine: t.machines.on(t.issues.titled('Jellyfin', defined(t.reasons.ApprovalOnMachine?.state)), 'attic'),
   MachineUnreachable: t.machines.doesNotAnswer('attic'),
@@ -36,7 +38,7 @@ async function expectOneClickFromHome(page: Page, examples: string[]): Promise<v
     const words = t.reasons[reason];
     if (!words) throw new Error(`${reason} has no words`);
     const isOfFolder = issue?.affected[0]?.object.kind === 'Folder';
-    const app = issue?.affected[0]?.object.name === 'immich' ? 'Immich' : 'Jellyfin';
+    const app = OTHER_NAMES[issue?.affected[0]?.object.name ?? ''] ?? 'Jellyfin';
     const subject = issue?.cause?.object.kind === 'Disk' ? 'tank' : isOfFolder ? 'Media' : app;
     const name = issue?.affected.length === 0 ? 'Household' : subject;
     const usual = issue ? (words.title?.(name) ?? `${name} ${words.state}`) : 'Setting up Jellyfin';
@@ -49,7 +51,8 @@ async function expectOneClickFromHome(page: Page, examples: string[]): Promise<v
     if (reason === 'ApprovalOnMachine') await expect(place).toContainText('sudo hearth agent approve');
     const fixes = place.locator('li:not(.place) :is(a, button)').filter({ hasNotText: /Get help|Copy the command/ });
     if (issue) await expect(fixes, reason).toHaveCount(issue.fixes.length);
-    await (issue?.isMachineWide || isOfFolder ? page.keyboard.press('Escape') : page.goBack());
+    const isInSheet = issue?.isMachineWide || isOfFolder || issue?.cause?.object.kind === 'GitSource';
+    await (isInSheet ? page.keyboard.press('Escape') : page.goBack());
   }
 }
 

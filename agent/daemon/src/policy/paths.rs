@@ -5,6 +5,7 @@ use std::path::{Component, Path};
 use hearth_agent_client::approvals::Privilege;
 use hearth_backends::BackendError;
 use hearth_kinds::paths::MOUNT_ROOT;
+use hearth_meta::DeviceClass;
 
 use crate::Agent;
 
@@ -13,7 +14,11 @@ pub(crate) fn check_package(agent: &Agent, path: &str) -> Result<(), BackendErro
     check_below(path, &agent.config.data_dir.join("packages"))
 }
 
+/// The name of an NVIDIA GPU is only compared with the CDI specifications, and is never opened as a path.
 pub(crate) fn check_devices(pattern: &str) -> Result<(), BackendError> {
+    if pattern.starts_with(DeviceClass::NVIDIA_PREFIX) {
+        return Ok(());
+    }
     check_below(pattern, Path::new("/dev"))
 }
 
@@ -41,6 +46,12 @@ fn check_below(path: &str, directory: &Path) -> Result<(), BackendError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn device_is_below_dev_or_a_gpu() {
+        let patterns = ["/dev/dri/*", "nvidia.com/gpu=0", "nvidia.com/gpu=*", "/etc/*", "example.com/disk=0"];
+        assert_eq!(patterns.map(|pattern| check_devices(pattern).is_ok()), [true, true, true, false, false]);
+    }
 
     #[test]
     fn path_must_stay_below_its_directory() {
