@@ -184,14 +184,14 @@ fn app_moves_waits_for_its_disk_and_outlives_it() {
     simulation.wait(NOTICE).unwrap();
     check_app_on(&simulation, Some("tank"));
 
-    // The drive is lost for good. The app gets no empty directory, and waits for a restore.
+    // A removed Disk may be added again, so the app gets no empty directory, and waits for the Disk or a restore.
     simulation.machine.plug_drive("FAKE-7F2K", None);
     simulation.wait(NOTICE).unwrap();
     apply_and_wait(&mut simulation, &[album_on(None)]);
     assert_eq!(status(&simulation, "App", "album")["reason"], "DiskMissing");
     simulation.delete("Disk", "/tank");
     simulation.wait(NOTICE).unwrap();
-    assert_eq!(status(&simulation, "App", "album")["reason"], "DataMissing");
+    assert_eq!(status(&simulation, "App", "album")["reason"], "DiskMissing");
     assert!(!is_running(&simulation, "album"));
 }
 

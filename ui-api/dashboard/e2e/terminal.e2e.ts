@@ -24,7 +24,7 @@ test('a terminal runs commands, follows the window, and is in the history', asyn
   await expect(screen.getByText('<b>text</b>', { exact: true })).toBeVisible();
   await expect(page.getByText(t.details.terminal.ended)).toBeVisible();
   await page.keyboard.press('Shift+Tab');
-  await expect(page.getByRole('button', { name: t.details.terminal.open })).toBeFocused();
+  await expect(page.getByRole('checkbox', { name: t.details.terminal.oneOff })).toBeFocused();
   await page.getByRole('link', { name: t.details.tabs.changes }).click();
   await expect(page.getByText(t.details.changes.requests['hearth.dev/last-command'])).toBeVisible();
 });

@@ -123,12 +123,21 @@ fn is_harmless(request: &Recorded, gate: &Fixture) -> bool {
     request.body.is_empty() && rows(allowed).any(|line| line == call || line == request.line)
 }
 
+/// Only NVIDIA GPUs by their CDI names, which a declaration may grant.
+fn is_gpu_request(request: &Value) -> bool {
+    let names = &request["DeviceIDs"];
+    let is_gpu = |name: &Value| name.as_str().is_some_and(|name| name.starts_with("nvidia.com/gpu="));
+    *request == json!({ "Driver": "cdi", "DeviceIDs": names })
+        && names.as_array().is_some_and(|names| !names.is_empty() && names.iter().all(is_gpu))
+}
+
 fn is_harmless_field(key: &str, value: &Value, gate: &Fixture) -> bool {
     let dangerous = "PRIVILEGED BINDS VOLUME PIDMODE IPCMODE UTSMODE USERNS CGROUPNS CGROUPPARENT CGROUPRULES DEVICEREQUESTS \
         PATHS SYSCTLS ANNOTATIONS RUNTIME CAPABILITIES BINDOPTIONS DRIVER NETWORKID LINKS OOM";
     let text = value.as_str().unwrap_or_default();
     match (key.to_lowercase().to_uppercase().as_str(), value) {
-        ("LABELS", _) => true,
+        ("LABELS", _) | ("DEVICEREQUESTS", Value::Null) => true,
+        ("DEVICEREQUESTS", Value::Array(requests)) => requests.iter().all(is_gpu_request),
         (key, _) if dangerous.split(' ').any(|word| key.contains(word)) => false,
         ("CAPDROP", _) => *value == json!(["ALL"]),
         ("SECURITYOPT", _) => *value == json!(["no-new-privileges:true"]),

@@ -24,6 +24,7 @@ fn hostile_file_requests_only_what_it_names() {
             false => it.folder.rsplit('/').next(),
         });
         let mut names = devices
+            .map(|path| if hearth_meta::DeviceClass::is_cdi_name(path) { "gpu" } else { path })
             .chain(requested.capabilities.iter().map(|capability| capability.name.as_str()))
             .chain(folders)
             .chain(requested.host_network.iter().map(|_| "network_mode"));

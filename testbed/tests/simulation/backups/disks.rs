@@ -64,7 +64,7 @@ fn app_returns_after_its_disk_is_lost() {
     wait_until(&mut simulation, "the loss", |it| status(it, "App", "ledger")["reason"] == "DiskMissing");
     simulation.apply(&with(ledger::manifest(OLD), &json!({ "storage": "" })));
     simulation.delete("Disk", "/tank");
-    wait_until(&mut simulation, "giving it up", |it| status(it, "App", "ledger")["reason"] == "DataMissing");
+    wait_until(&mut simulation, "the removal", |it| status(it, "Disk", "/tank").is_null());
     succeed(&mut simulation, &restore("back", json!({ "item": "app/ledger" })));
     wait_until_ready(&mut simulation, "ledger");
     assert_eq!(read_state(&simulation, "ledger"), ("saved".into(), OLD));

@@ -29,7 +29,8 @@ async fn member_renames_only_apps_without_grants() {
 #[tokio::test(flavor = "multi_thread")]
 async fn refuses_with_the_cause_and_keeps_exclusions() {
     let server = FullServer::start().await;
-    for manifest in [PHOTOS, CALLER, TARGET] {
+    assert_eq!(server.apply(PHOTOS, &["--wait"]).await.exit, Exit::Done);
+    for manifest in [CALLER, TARGET] {
         assert_eq!(server.apply(manifest, &[]).await.exit, Exit::Done, "{manifest}");
     }
     let check = async |line: &str, message: &str| {
@@ -40,12 +41,12 @@ async fn refuses_with_the_cause_and_keeps_exclusions() {
     check("rename photos My_Album", "metadata.name").await;
     check("rename photos album", "permission to call photos").await;
     assert_eq!(run(&server, "uninstall frame --yes").await.0, Exit::Done);
-    assert_eq!(run(&server, "pause photos").await.0, Exit::Done);
-    check("rename photos album", "is paused").await;
-    assert_eq!(run(&server, "resume photos").await.0, Exit::Done);
-    assert_eq!(run(&server, "rename photos album").await.0, Exit::Done);
+    let (exit, text) = run(&server, "rename photos album").await;
+    assert_eq!(exit, Exit::Done, "{text}");
     let (_, excluded) = run(&server, "get backuptarget/nas -o jsonpath={.spec.exclude}").await;
     assert!(excluded.contains("app/album") && !excluded.contains("photos"), "{excluded}");
+    assert_eq!(run(&server, "pause album").await.0, Exit::Done);
+    check("rename album pictures", "is paused").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
