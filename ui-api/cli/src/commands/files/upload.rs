@@ -124,7 +124,7 @@ async fn upload_items(items: &[Item], client: &Client, out: &Output) -> Outcome 
     }
     if exit != Exit::Done {
         let (done, all) = (uploaded.len(), items.len());
-        out.message(&format!("uploaded {done} of {all} items; run the command again to send the others"));
+        out.message(&format!("uploaded {done} of {all} items; fix the errors, and run the command again"));
     }
     let failed = Vec::from_iter(failed.iter().map(|(path, error)| json!({ "path": path, "error": error })));
     out.answer(json!({ "uploaded": uploaded, "failed": failed, "total": items.len() }));

@@ -51,7 +51,7 @@ export const app: Translation['app'] = {
   },
   rename: {
     title: (name) => `${name} umbenennen`,
-    text: 'Die App startet neu. Ihre Daten, Sicherungen und ihre URL bleiben erhalten.',
+    text: 'Die App startet neu. Ihre Daten, Sicherungen und ihre URL bleiben erhalten. Genehmigungen musst du erneut erteilen.',
     name: 'Neuer Name',
     hint: 'Kleinbuchstaben, Ziffern und Bindestriche. Um nur den Namen im Dashboard zu ändern, lege unter Konfiguration einen Anzeigenamen fest.',
     unchanged: 'Gib einen anderen Namen ein.',

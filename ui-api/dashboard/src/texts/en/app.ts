@@ -50,7 +50,7 @@ export const app = {
   },
   rename: {
     title: (name: string) => `Rename ${name}`,
-    text: 'The app restarts. It keeps its data, backups and URL.',
+    text: 'The app restarts. It keeps its data, backups and URL. Anything that needed an approval must be approved again.',
     name: 'New name',
     hint: 'Lowercase letters, digits and hyphens. To change only the name shown in the dashboard, set a display name under Configuration.',
     unchanged: 'Enter a different name.',

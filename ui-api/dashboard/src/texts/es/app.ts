@@ -51,7 +51,7 @@ export const app: Translation['app'] = {
   },
   rename: {
     title: (name) => `Cambiar el nombre de ${name}`,
-    text: 'La app se reinicia. Conserva sus datos, sus copias de seguridad y su URL.',
+    text: 'La app se reinicia. Conserva sus datos, sus copias de seguridad y su URL. Lo que necesitó aprobación debe aprobarse de nuevo.',
     name: 'Nuevo nombre',
     hint: 'Letras minúsculas, dígitos y guiones. Para cambiar solo el nombre que se ve en el panel, define un nombre visible en Configuración.',
     unchanged: 'Escribe un nombre distinto.',

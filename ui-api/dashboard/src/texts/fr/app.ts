@@ -53,7 +53,7 @@ export const app: Translation['app'] = {
   },
   rename: {
     title: (name) => `Renommer ${name}`,
-    text: 'L’appli redémarre. Elle conserve ses données, ses sauvegardes et son URL.',
+    text: 'L’appli redémarre. Elle conserve ses données, ses sauvegardes et son URL. Les approbations doivent être redonnées.',
     name: 'Nouveau nom',
     hint: 'Lettres minuscules, chiffres et traits d’union. Pour ne changer que le nom affiché dans le tableau de bord, définissez un nom d’affichage sous Configuration.',
     unchanged: 'Saisissez un autre nom.',
