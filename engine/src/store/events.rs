@@ -226,7 +226,7 @@ impl Store {
     }
 
     /// Lists events that were committed after `cursor`, oldest first, or all without one, and returns the next
-    /// cursor. Events of the same second may be returned again.
+    /// cursor. Events of the same instant may be returned again.
     ///
     /// # Errors
     /// A storage error.
@@ -236,6 +236,18 @@ impl Store {
         cursor: Option<EventCursor>,
     ) -> Result<(Vec<EventRecord>, EventCursor), WriteError> {
         self.flush_events().await;
+        self.committed_events(query, cursor).await
+    }
+
+    /// Like [`Self::events_since`], without the events that are still queued, so it causes no write.
+    ///
+    /// # Errors
+    /// A storage error.
+    pub async fn committed_events(
+        &self,
+        query: &EventQuery,
+        cursor: Option<EventCursor>,
+    ) -> Result<(Vec<EventRecord>, EventCursor), WriteError> {
         // Take the cursor before reading the rows, so that events committed in between are returned again instead of
         // being lost.
         let (unread, end) = {
@@ -258,14 +270,6 @@ impl Store {
                 let _ = replied.await;
             }
         }
-    }
-
-    /// Lists events that are committed already, oldest first, without causing a write.
-    ///
-    /// # Errors
-    /// A storage error.
-    pub async fn committed_events(&self, query: &EventQuery) -> Result<Vec<EventRecord>, WriteError> {
-        self.read_events(query, None).await
     }
 
     async fn read_events(

@@ -46,10 +46,11 @@ impl Reader {
     ) -> Result<Vec<EventRecord>, WriteError> {
         let sql = "SELECT * FROM events WHERE (?1 IS NULL OR namespace = ?1) AND (?2 IS NULL OR kind = ?2)
                    AND (?3 IS NULL OR name = ?3) AND (?4 IS NULL OR uid = ?4) AND last_at >= ?5
+                   AND rtrim(last_at, 'Z') >= ?5
                    ORDER BY last_at, id";
-        // Times are stored as text with a varying number of decimals, so they do not sort within a second. The second
-        // without decimals and `Z` sorts before all of them.
-        let second = |at: Timestamp| at.strftime("%Y-%m-%dT%H:%M:%S").to_string();
+        // Times are stored as text with a varying number of decimals, so they only sort without their `Z`. The first
+        // comparison is true for a few earlier ones, but can use the index.
+        let without_zone = |at: Timestamp| at.to_string().trim_end_matches('Z').to_owned();
         let mut connection = self.connection.lock().await;
         let connection = connection.as_mut().ok_or(WriteError::Closed)?;
         let rows = sqlx::query(sql)
@@ -57,7 +58,7 @@ impl Reader {
             .bind(&query.kind)
             .bind(&query.name)
             .bind(&query.uid)
-            .bind(since.map(second).unwrap_or_default())
+            .bind(since.map(without_zone).unwrap_or_default())
             .fetch_all(connection)
             .await?;
         Ok(rows.iter().map(EventRecord::read).collect::<Result<_, _>>()?)

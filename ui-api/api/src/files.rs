@@ -292,6 +292,8 @@ pub struct ArchiveQuery {
     pub trash: bool,
     /// Up to 200 entries of the folder. Defaults to the whole folder.
     pub name: Vec<String>,
+    /// Sends a tar file instead of a ZIP file.
+    pub tar: bool,
     /// The ticket from the list of Shares, for a browser request that cannot send headers.
     pub ticket: Option<String>,
 }

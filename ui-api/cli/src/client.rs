@@ -376,12 +376,26 @@ impl Client {
         endpoint: impl Endpoint<Response = Binary>,
         sink: &mut dyn Write,
     ) -> Result<u64, Failure> {
+        self.download_with_progress(endpoint, sink, |_, _| ()).await
+    }
+
+    /// Like [`Self::download`]. `progress` gets the bytes so far, and the size if the server states it.
+    pub(super) async fn download_with_progress(
+        &self,
+        endpoint: impl Endpoint<Response = Binary>,
+        sink: &mut dyn Write,
+        progress: impl Fn(u64, Option<u64>),
+    ) -> Result<u64, Failure> {
         let request = Request::get(endpoint.target()).body(Body::empty());
         let client = self.with_minimum_timeout(DOWNLOAD_TIMEOUT);
         let response = client.with_timeout(self.send_request(request)).await?;
         if !response.status().is_success() {
             return Err(client.with_timeout(async { Err(self.error_of(response).await) }).await?);
         }
+        let size = response
+            .headers()
+            .get(http::header::CONTENT_LENGTH)
+            .and_then(|it| it.to_str().ok()?.parse().ok());
         let (mut body, mut bytes) = (response.into_body(), 0);
         while let Some(frame) = body.frame().await {
             let chunk = frame.map_err(|error| self.unreachable(&error))?.into_data().unwrap_or_default();
@@ -389,6 +403,7 @@ impl Client {
                 Failure::new(Exit::Rejected, format!("cannot write the download: {error}"))
             })?;
             bytes += chunk.len() as u64;
+            progress(bytes, size);
         }
         Ok(bytes)
     }

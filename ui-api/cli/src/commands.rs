@@ -43,7 +43,7 @@ pub(crate) mod exec;
 mod explain;
 mod export;
 mod expose;
-mod files;
+pub(crate) mod files;
 mod kept_data;
 mod lan;
 mod link;

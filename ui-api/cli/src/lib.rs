@@ -123,6 +123,8 @@ async fn run_until_interrupted(cli: Cli, out: &Output) -> Exit {
                 return Exit::Interrupted;
             } else if exec::has_started() {
                 return Exit::Interrupted;
+            } else if commands::files::upload::request_stop() {
+                out.message("finishing the uploads in progress; press Ctrl+C again to quit now");
             } else if !edit::is_editor_open() {
                 out.message("interrupted; the server continues in the background, see `hearth get all`");
                 return Exit::Interrupted;

@@ -30,6 +30,9 @@ pub(crate) mod links;
 pub(crate) mod smb_blocks;
 pub(crate) mod thumbnails;
 
+/// The agent serves four calls at once, and one stays free for others.
+const BLOCKS_AT_ONCE: usize = 3;
+
 /// A caller's permission to read files, which can be revoked during a long operation.
 pub(crate) trait ReadAccess: Send + Sync + 'static {
     fn files(&self) -> &Arc<dyn Files>;
@@ -83,24 +86,32 @@ pub(crate) async fn list_all(
     }
 }
 
-/// A range of a file. The next block is read while one is sent.
-pub(crate) fn read_blocks(
-    share: Arc<impl ReadAccess>,
+/// Divides a range of a file into blocks.
+pub(crate) fn split_into_blocks(
     file: FileRef,
     version: String,
     range: Range<u64>,
-) -> impl Stream<Item = Result<Vec<u8>, ApiError>> + Send {
+) -> impl Iterator<Item = Block> + Send {
     let end = range.end;
-    let read = move |offset: u64| {
+    range.step_by(BLOCK_BYTES).map(move |offset| {
         let bytes = usize::try_from(end - offset).unwrap_or(usize::MAX).min(BLOCK_BYTES);
-        let (share, block) =
-            (share.clone(), Block { file: file.clone(), version: version.clone(), offset, bytes });
+        Block { file: file.clone(), version: version.clone(), offset, bytes }
+    })
+}
+
+/// Reads blocks in their order. The next ones are read while one is sent.
+pub(crate) fn read_blocks(
+    share: Arc<impl ReadAccess>,
+    blocks: impl Iterator<Item = Block> + Send,
+) -> impl Stream<Item = Result<Vec<u8>, ApiError>> + Send {
+    let read = move |block: Block| {
+        let share = share.clone();
         async move {
             share.check_readable()?;
             share.files().read(&block).await.map_err(refusal)
         }
     };
-    futures::stream::iter(range.step_by(BLOCK_BYTES)).map(read).buffered(2)
+    futures::stream::iter(blocks).map(read).buffered(BLOCKS_AT_ONCE)
 }
 
 /// The name is a claim, so no two namespaces have it.

@@ -31,6 +31,9 @@ const VOLATILE_OBJECT_FIELDS: &[&str] = &[
     "updateCheck",
     "hearth.dev/lineage",
 ];
+/// The lengths of the parts of a UID, which hyphens separate.
+const UID_GROUPS: [usize; 5] = [8, 4, 4, 4, 12];
+const UID_LENGTH: usize = 36;
 /// Replaces the UID of an object that no longer exists.
 const DELETED: &str = "UID of a deleted object";
 
@@ -201,7 +204,7 @@ fn normalized(value: &Value, names: &BTreeMap<String, String>, volatile: &[&str]
 
 fn is_uid(text: &str) -> bool {
     let lengths = text.split('-').map(str::len);
-    lengths.eq([8, 4, 4, 4, 12]) && text.bytes().all(|byte| byte == b'-' || byte.is_ascii_hexdigit())
+    lengths.eq(UID_GROUPS) && text.bytes().all(|byte| byte == b'-' || byte.is_ascii_hexdigit())
 }
 
 /// The text of a file, which the fake machine serializes as a list of bytes.
@@ -219,12 +222,12 @@ fn normalized_text(text: &str, names: &BTreeMap<String, String>) -> String {
     if id.len() == 64 && id.bytes().all(|byte| byte.is_ascii_hexdigit()) {
         return "an id".to_owned();
     }
-    let mut text = text.to_owned();
-    for (uid, name) in names {
-        if text.contains(uid) {
-            text = text.replace(uid, name);
-        }
-    }
+    let candidates = text.match_indices('-').filter_map(|(hyphen, _)| {
+        let start = hyphen.checked_sub(UID_GROUPS[0])?;
+        text.get(start..start + UID_LENGTH)
+    });
+    let found = candidates.filter_map(|candidate| names.get_key_value(candidate));
+    let text = found.fold(text.to_owned(), |text, (uid, name)| text.replace(uid, name));
     if text.starts_with("10.89.") { "an address".to_owned() } else { without_inode(&text).unwrap_or(text) }
 }
 

@@ -1,17 +1,15 @@
 //! `hearth files`: the files in the folders that are shared with the caller, and those of apps.
 
-use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use hearth_api::endpoints::files::{
-    CopyFile, DeleteFile, DownloadArchive, DownloadFile, ListFileShares, ListFiles, MoveFile,
-    RestoreDeletedFile, SearchFiles, ShowFileEntry,
+    CopyFile, DeleteFile, ListFileShares, ListFiles, MoveFile, RestoreDeletedFile, SearchFiles, ShowFileEntry,
 };
 use hearth_api::files::{
-    ArchiveQuery, FileChange, FileDeletion, FileEntry, FileListQuery, FilePage, FileQuery, FileRequest,
-    FileTransfer, FoundFiles, IfExists, PurgedFiles,
+    FileChange, FileDeletion, FileEntry, FileListQuery, FilePage, FileQuery, FileRequest, FileTransfer,
+    FoundFiles, IfExists, PurgedFiles,
 };
 use hearth_api::shares::ShareRight;
 use hearth_backends::files::Page;
@@ -24,9 +22,10 @@ use crate::output::Output;
 
 mod app;
 mod create;
+mod download;
 mod phone_backup;
 mod text;
-mod upload;
+pub(crate) mod upload;
 mod versions;
 
 /// Copying a large folder, or flushing a large upload, takes as long as the disk needs.
@@ -35,7 +34,7 @@ const CHANGE_TIMEOUT: Duration = Duration::from_hours(24);
 /// Manage files in shared folders and apps.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth files\n  hearth files list photos/2025\n  hearth files upload beach.jpg photos/2025\n  hearth files download photos/2025 2025.zip\n  hearth files list gitea:\n  hearth files edit gitea:/etc/gitea/app.ini"
+    after_help = "Examples:\n  hearth files\n  hearth files list photos/2025\n  hearth files upload beach.jpg photos/2025\n  hearth files download photos/2025 .\n  hearth files download photos/2025 2025.zip\n  hearth files list gitea:\n  hearth files edit gitea:/etc/gitea/app.ini"
 )]
 pub(super) struct Files {
     #[command(subcommand)]
@@ -63,11 +62,11 @@ enum FilesCommand {
         /// Destination folder, as SHARE/PATH or APP:PATH. It is created if it does not exist.
         folder: String,
     },
-    /// Download a file, or a folder as a zip file.
+    /// Download a file or a folder.
     Download {
         /// File or folder to download, as SHARE/PATH or APP:PATH.
         path: String,
-        /// Local file to create.
+        /// Existing local folder to download into, or a file to create. As a file, a folder is saved in zip format.
         file: PathBuf,
     },
     /// Move or rename a file or a folder. For an app's files, write both paths as APP:PATH.
@@ -139,7 +138,7 @@ pub(super) async fn run(args: Files, client: &Client, out: &Output) -> Outcome {
         }
         Some(FilesCommand::Create(args)) => create::run(args, client, out).await?,
         Some(FilesCommand::Download { path, file }) => {
-            download(&app::as_shared(&path, client).await?, &file, client, out).await?;
+            download::run(&app::as_shared(&path, client).await?, &file, client, out).await?;
         }
         Some(FilesCommand::Move(it)) => {
             let (share, body) = it.request(client).await?;
@@ -265,22 +264,4 @@ fn print_change(verb: &str, path: &str, answer: RawResponse<FileChange>, out: &O
 fn local_failure(file: &Path, error: &std::io::Error) -> Failure {
     let exit = if error.kind() == std::io::ErrorKind::NotFound { Exit::NotFound } else { Exit::Rejected };
     Failure::new(exit, format!("{}: {error}", file.display()))
-}
-
-async fn download(path: &str, file: &Path, client: &Client, out: &Output) -> Result<(), Failure> {
-    let is_folder = find(path, false, client).await?.is_none_or(|it| it.is_folder);
-    let mut sink = File::create_new(file).map_err(|error| local_failure(file, &error))?;
-    let (share, path) = split(path);
-    let received = if is_folder {
-        let query = ArchiveQuery { path, ..ArchiveQuery::default() };
-        client.download(DownloadArchive { share, query }, &mut sink).await
-    } else {
-        let query = FileQuery { path, ..FileQuery::default() };
-        client.download(DownloadFile { share, query }, &mut sink).await
-    };
-    // A part must not look like the whole.
-    let size = received.inspect_err(|_| drop(std::fs::remove_file(file)))?;
-    out.line(&format!("downloaded {} ({})", file.display(), format_size(size)));
-    out.answer(json!({ "file": file, "bytes": size }));
-    Ok(())
 }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 use std::{fmt, io};
 
+use hearth_meta::quantity::format_size;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle, TermLike};
 
 use super::Output;
@@ -34,6 +35,13 @@ impl<'a> Bar<'a> {
     pub(crate) fn set(&self, permille: u64, amounts: String) {
         self.bar.set_position(permille.min(LENGTH));
         self.bar.set_message(amounts);
+    }
+
+    /// Shows how many bytes of a transfer are done.
+    pub(crate) fn set_bytes(&self, done: u64, total: Option<u64>) {
+        let permille = total.and_then(|total| done.saturating_mul(LENGTH).checked_div(total));
+        let of_total = total.map(|total| format!(" of {}", format_size(total)));
+        self.set(permille.unwrap_or_default(), format_size(done) + &of_total.unwrap_or_default());
     }
 
     /// Prints a line above the bar.

@@ -241,7 +241,9 @@ async fn folder_upload_reports_what_arrived_and_can_be_repeated() {
     let local = site.server.folder.path().join("config");
     std::fs::create_dir_all(local.join("themes/empty")).unwrap();
     std::fs::write(local.join("themes/dark.css"), "body {}").unwrap();
-    std::fs::write(local.join("large"), vec![7; 2 << 20]).unwrap();
+    std::fs::write(local.join("large"), vec![7; (2 << 20) + 1]).unwrap();
+    let long_name = "ü".repeat(100);
+    std::fs::write(local.join(&long_name), "").unwrap();
     std::fs::write(local.join("app.ini"), "differs from the app's").unwrap();
     std::os::unix::fs::symlink("app.ini", local.join("link")).unwrap();
     assert_eq!(site.run("files create site:state/config/new/config/app.ini").await.exit, Exit::Done);
@@ -253,11 +255,23 @@ async fn folder_upload_reports_what_arrived_and_can_be_repeated() {
         let name = |path: &Value| path.as_str().unwrap().split_once("new/config/").unwrap().1.to_owned();
         let mut uploaded = Vec::from_iter(report["uploaded"].as_array().unwrap().iter().map(name));
         uploaded.sort();
-        assert_eq!(uploaded, ["large", "themes/dark.css", "themes/empty"]);
+        assert_eq!(uploaded, ["large", "themes/dark.css", "themes/empty", &long_name]);
         assert_eq!(name(&report["failed"][0]["path"]), "app.ini");
     }
     let listed = site.run("files list site:state/config/new/config/themes").await.stdout;
     assert!(listed.contains("themes/empty/") && listed.contains("themes/dark.css"), "{listed}");
+
+    let back = site.server.folder.path().join("back");
+    std::fs::create_dir(&back).unwrap();
+    let download = format!("files download site:state/config/new/config {}", back.display());
+    assert_eq!(site.run(&download).await.exit, Exit::Done);
+    for name in ["large", "themes/dark.css", &long_name] {
+        let [sent, received] = [local.join(name), back.join("config").join(name)];
+        assert_eq!(std::fs::read(sent).unwrap(), std::fs::read(received).unwrap(), "{name}");
+    }
+    assert!(back.join("config/themes/empty").is_dir());
+    assert_eq!(site.run(&download).await.exit, Exit::Rejected, "it replaces nothing");
+    assert_eq!(back.read_dir().unwrap().count(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -16,7 +16,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::cache::Cache;
 use super::formats::{self, Decoder};
-use super::{ReadAccess, read_blocks, refusal};
+use super::{ReadAccess, read_blocks, refusal, split_into_blocks};
 
 mod shrink;
 
@@ -154,7 +154,9 @@ async fn make(
 ) -> Result<Picture, ApiError> {
     share.check_readable()?;
     let Decoder::Program(rendition) = decoder else {
-        let original = read_blocks(Arc::new(share), at, file.version, 0..file.bytes).try_concat().await?;
+        let original = read_blocks(Arc::new(share), split_into_blocks(at, file.version, 0..file.bytes))
+            .try_concat()
+            .await?;
         let shrink = move || shrink::shrink(&original).map_err(|error| error.to_string());
         return Ok(tokio::task::spawn_blocking(shrink).await.unwrap_or_else(|error| Err(error.to_string())));
     };

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 
-use hearth_engine::store::EventQuery;
+use hearth_engine::store::{EventCursor, EventQuery};
 use hearth_engine::{Clock, Key, Object};
 
 use super::machine::short_name;
@@ -29,6 +29,7 @@ struct State {
     tracker: ChangeTracker,
     /// Counts by event id.
     events: BTreeMap<i64, i64>,
+    cursor: Option<EventCursor>,
 }
 
 impl Timeline {
@@ -45,8 +46,9 @@ impl Timeline {
             state.statuses.insert(object.key(), status_line(&object));
             state.names.insert(object.uid().to_owned(), object.name().to_owned());
         }
-        let events = simulation.block_on(simulation.store().committed_events(&EventQuery::default()));
-        state.events = events.unwrap_or_default().into_iter().map(|event| (event.id, event.count)).collect();
+        let events = simulation.block_on(simulation.store().committed_events(&EventQuery::default(), None));
+        state.events =
+            events.unwrap_or_default().0.into_iter().map(|event| (event.id, event.count)).collect();
     }
 
     pub(super) fn add_step(&self, summary: &str) {
@@ -110,8 +112,13 @@ impl State {
     }
 
     fn add_events(&mut self, observation: &Observation<'_>) {
-        let events = observation.block_on(observation.store.committed_events(&EventQuery::default()));
-        for row in events.unwrap_or_default() {
+        let query = EventQuery::default();
+        let read = |cursor| observation.block_on(observation.store.committed_events(&query, cursor)).ok();
+        // After a restart of the server, the cursor is ahead of its new log.
+        let unread = read(self.cursor).filter(|(rows, _)| !rows.is_empty()).or_else(|| read(None));
+        let Some((rows, cursor)) = unread else { return };
+        self.cursor = Some(cursor);
+        for row in rows {
             if self.events.insert(row.id, row.count) == Some(row.count) {
                 continue;
             }

@@ -1,14 +1,16 @@
 //! `hearth files upload`: uploads a file or a folder. Running it again sends only what has not arrived.
 
+use std::cell::Cell;
 use std::fs::File;
 use std::os::unix::fs::{FileExt as _, MetadataExt as _};
 use std::path::{Path, PathBuf};
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
 
 use futures::{StreamExt as _, stream};
 use hearth_api::Binary;
 use hearth_api::endpoints::files::{CreateFolder, ShowUpload, UploadFile};
 use hearth_api::files::{FileRequest, FileUpload, UploadQuery};
-use hearth_meta::quantity::format_size;
 use serde_json::json;
 use walkdir::WalkDir;
 
@@ -25,6 +27,9 @@ const LARGEST_PIECE: u64 = 64 << 20;
 /// Files up to this size are sent together, and without asking how much of them has arrived.
 const SMALL_FILE_BYTES: u64 = 1 << 20;
 const SMALL_FILES_AT_ONCE: usize = 4;
+
+static IS_UPLOADING_FOLDER: AtomicBool = AtomicBool::new(false);
+static IS_STOPPING: AtomicBool = AtomicBool::new(false);
 
 /// A file or an empty folder.
 struct Item {
@@ -49,7 +54,7 @@ pub(super) async fn run(local: &Path, folder: &str, client: &Client, out: &Outpu
         return Err(Failure::usage(format!("{} is not a regular file or a folder", local.display())));
     }
     let (bar, total) = (Bar::new(out), metadata.len());
-    let state = upload_file(local, &target, client, |sent| show_progress(&bar, sent, total)).await?;
+    let state = upload_file(local, &target, client, |sent| bar.set_bytes(sent, Some(total))).await?;
     bar.line(&format!("uploaded {target}"));
     out.answer(json!(state));
     Ok(Exit::Done)
@@ -84,51 +89,58 @@ fn list_items(root: &Path, target: &str, out: &Output) -> Result<Vec<Item>, Fail
     Ok(items)
 }
 
-fn show_progress(bar: &Bar<'_>, sent: u64, total: u64) {
-    let permille = sent.saturating_mul(1000).checked_div(total).unwrap_or_default();
-    bar.set(permille, format!("{} of {}", format_size(sent), format_size(total)));
+/// Asks the upload of a folder to end after its requests in progress. Returns `false` if there is none, or if it was asked
+/// before.
+pub(crate) fn request_stop() -> bool {
+    IS_UPLOADING_FOLDER.load(Relaxed) && !IS_STOPPING.swap(true, Relaxed)
 }
 
 /// Prints each item once the server has stored it. A refused item doesn't stop the others.
 async fn upload_items(items: &[Item], client: &Client, out: &Output) -> Outcome {
+    IS_UPLOADING_FOLDER.store(true, Relaxed);
     let (bar, total) = (Bar::new(out), items.iter().filter_map(|item| item.bytes).sum());
     let (small, large): (Vec<_>, Vec<_>) = items.iter().partition(|it| it.bytes <= Some(SMALL_FILE_BYTES));
-    let (mut uploaded, mut failed, mut exit, mut sent) = (Vec::new(), Vec::new(), Exit::Done, 0);
-    // Between batches nothing is in progress, so stopping there leaves no item unreported.
-    for batch in small.chunks(16 * SMALL_FILES_AT_ONCE).chain(large.chunks(1)) {
-        let (bar, before) = (&bar, sent);
-        let progress = move |bytes: u64| show_progress(bar, before + bytes, total);
-        let uploads = Vec::from_iter(batch.iter().map(|item| upload_item(item, client, progress)));
-        let mut results = stream::iter(uploads).buffer_unordered(SMALL_FILES_AT_ONCE);
-        while let Some((item, result)) = results.next().await {
-            sent += item.bytes.unwrap_or_default();
-            show_progress(bar, sent, total);
+    let (mut uploaded, mut failed, mut unconfirmed) = (Vec::new(), Vec::new(), Vec::new());
+    let (exit, sent) = (Cell::new(Exit::Done), Cell::new(0));
+    let progress = |bytes: u64| bar.set_bytes(sent.get() + bytes, Some(total));
+    let may_start =
+        || !IS_STOPPING.load(Relaxed) && !matches!(exit.get(), Exit::Unreachable | Exit::NotAllowed);
+    for (group, at_once) in [(small, SMALL_FILES_AT_ONCE), (large, 1)] {
+        let uploads =
+            group.into_iter().take_while(|_| may_start()).map(|item| upload_item(item, client, progress));
+        let mut results = stream::iter(uploads).buffer_unordered(at_once);
+        while let Some((Item { target, bytes, .. }, result)) = results.next().await {
+            sent.update(|sent| sent + bytes.unwrap_or_default());
+            progress(0);
             match result {
                 Ok(()) => {
-                    bar.line(&format!("uploaded {}", item.target));
-                    uploaded.push(&item.target);
+                    bar.line(&format!("uploaded {target}"));
+                    uploaded.push(target);
                 }
+                Err(failure) if failure.exit == Exit::Interrupted => {}
                 Err(failure) => {
-                    exit = failure.exit;
-                    failed.push((&item.target, failure.message));
+                    exit.set(failure.exit);
+                    // Without a response, the file may have arrived.
+                    let list = if failure.exit == Exit::Unreachable { &mut unconfirmed } else { &mut failed };
+                    list.push((target, failure.message));
                 }
             }
         }
-        if matches!(exit, Exit::Unreachable | Exit::NotAllowed) {
-            break;
-        }
     }
     bar.clear();
-    for (path, message) in &failed {
-        out.message(&format!("{path}: {message}"));
+    failed.iter().for_each(|(path, error)| out.message(&format!("{path}: {error}")));
+    unconfirmed.iter().for_each(|(path, error)| out.message(&format!("{path} may have arrived: {error}")));
+    let (done, all) = (uploaded.len(), items.len());
+    if done < all {
+        let remedy = if failed.is_empty() { "" } else { "fix the errors and " };
+        out.message(&format!(
+            "uploaded {done} of {all} items; {remedy}run the command again to send the rest"
+        ));
     }
-    if exit != Exit::Done {
-        let (done, all) = (uploaded.len(), items.len());
-        out.message(&format!("uploaded {done} of {all} items; fix the errors, and run the command again"));
-    }
-    let failed = Vec::from_iter(failed.iter().map(|(path, error)| json!({ "path": path, "error": error })));
-    out.answer(json!({ "uploaded": uploaded, "failed": failed, "total": items.len() }));
-    Ok(exit)
+    let [failed, unconfirmed] = [failed, unconfirmed]
+        .map(|list| Vec::from_iter(list.iter().map(|(path, error)| json!({ "path": path, "error": error }))));
+    out.answer(json!({ "uploaded": uploaded, "failed": failed, "unconfirmed": unconfirmed, "total": all }));
+    Ok(if done < all && IS_STOPPING.load(Relaxed) { Exit::Interrupted } else { exit.get() })
 }
 
 async fn upload_item<'a>(
@@ -184,6 +196,9 @@ async fn upload_file(
         }
         offset = state.received_bytes;
         progress(offset);
+        if IS_STOPPING.load(Relaxed) {
+            return Err(Failure::new(Exit::Interrupted, "interrupted"));
+        }
         let is_fast = client.now().duration_since(began_at).as_secs() < 2;
         piece_bytes = if is_fast { (2 * piece_bytes).min(LARGEST_PIECE) } else { SMALLEST_PIECE };
     }

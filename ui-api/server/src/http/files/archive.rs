@@ -1,46 +1,31 @@
-//! Sends folders as a zip file while it is written. Nothing is compressed, since photos and films are already.
+//! Sends folders as an archive while it is written.
 
 use std::collections::BTreeSet;
-use std::io::{self, Write};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use axum::extract::RawQuery;
-use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use axum::http::header::{CACHE_CONTROL, CONTENT_LENGTH, CONTENT_TYPE};
 use axum::response::{IntoResponse, Response};
 use futures::TryStreamExt as _;
 use hearth_api::endpoints::files::{DownloadArchive, DownloadVisitArchive};
 use hearth_api::files::FileQuery;
-use hearth_backends::files::{FileInfo, FileRef, not_found};
-use hearth_meta::{Timestamp, text};
+use hearth_backends::files::{BLOCK_BYTES, FileInfo, FileRef, not_found};
+use hearth_meta::text;
 use hearth_wire::ApiError;
-use k8s_openapi::jiff::tz::TimeZone;
 use tokio::sync::mpsc;
-use zip::write::SimpleFileOptions;
-use zip::{CompressionMethod, DateTime, ZipWriter};
 
+use self::writer::{Format, Writer};
 use super::content;
 use super::query::SharedQuery;
 use super::share::{OpenShare, Readable, parse};
 use crate::endpoint::Reads;
-use crate::files::{list_all, read_blocks, refusal};
+use crate::files::{list_all, read_blocks, refusal, split_into_blocks};
+
+mod writer;
 
 const MAX_NAMES: usize = 200;
 /// The list at the end of a zip file is kept in memory.
 const MAX_ENTRIES: usize = 100_000;
-
-/// What the writer of the zip file has produced since it was last sent.
-#[derive(Clone, Default)]
-struct Output(Arc<Mutex<Vec<u8>>>);
-
-impl Write for Output {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).write(bytes)
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        Ok(())
-    }
-}
 
 async fn list_entries(share: &OpenShare, at: &FileRef) -> Result<Vec<FileInfo>, ApiError> {
     let listing = list_all(share.backends.files.as_ref(), at, usize::MAX).await.map_err(refusal)?;
@@ -58,7 +43,10 @@ pub(super) async fn download(
     RawQuery(raw): RawQuery,
 ) -> Result<Response, ApiError> {
     let (top, raw) = (share.locate(&query.path, query.trash)?, raw.unwrap_or_default());
-    let names = url::form_urlencoded::parse(raw.as_bytes()).filter(|(key, _)| key == "name");
+    let mut pairs = url::form_urlencoded::parse(raw.as_bytes());
+    let names = pairs.filter(|(key, _)| key == "name");
+    let format =
+        if pairs.any(|(key, value)| key == "tar" && value == "true") { Format::Tar } else { Format::Zip };
     let names = BTreeSet::from_iter(names.map(|(_, name)| name.into_owned()));
     if names.len() > MAX_NAMES {
         return Err(ApiError::bad_request(text!(
@@ -88,56 +76,46 @@ pub(super) async fn download(
         }
         next += 1;
     }
-    let name = format!("{}.zip", top.path.names().last().unwrap_or(share.name()));
+    let name = format!("{}.{}", top.path.names().last().unwrap_or(share.name()), format.extension());
+    let length = format.measure(&entries).map_err(ApiError::internal)?;
     let (sender, mut receiver) = mpsc::channel(1);
     tokio::spawn(async move {
-        if let Err(error) = write(Arc::new(share), top, entries, &sender).await {
+        if let Err(error) = write(Arc::new(share), top, (format, entries), &sender).await {
             // The client may have left.
             let _ = sender.send(Err(error)).await;
         }
     });
     let body = content::body(futures::stream::poll_fn(move |context| receiver.poll_recv(context)));
-    let own = [(CONTENT_TYPE, "application/zip"), (CACHE_CONTROL, "no-store")];
-    Ok((content::headers(&name, None), own, body).into_response())
+    let own = [(CONTENT_TYPE, format.media_type()), (CACHE_CONTROL, "no-store")];
+    Ok((content::headers(&name, None), own, length.map(|length| [(CONTENT_LENGTH, length)]), body)
+        .into_response())
 }
 
 async fn write(
     share: Arc<OpenShare>,
     top: FileRef,
-    entries: Vec<FileInfo>,
+    (format, entries): (Format, Vec<FileInfo>),
     sender: &mpsc::Sender<Result<Vec<u8>, ApiError>>,
 ) -> Result<(), ApiError> {
     fn failed(error: impl std::fmt::Display) -> ApiError {
         ApiError::internal(error)
     }
-    let output = Output::default();
-    let take = || Ok(std::mem::take(&mut *output.0.lock().unwrap_or_else(PoisonError::into_inner)));
-    let mut zip = ZipWriter::new_stream(output.clone());
-    for FileInfo { name, is_directory, bytes, modified, version } in entries {
-        let options = SimpleFileOptions::default().compression_method(CompressionMethod::Stored);
-        let options = options.last_modified_time(zip_time(modified).unwrap_or_default());
-        // On Windows, a backslash could lead out of the directory into which it is unpacked.
-        let shown = name.replace('\\', "_");
-        if is_directory {
-            zip.add_directory(shown, options).map_err(failed)?;
-            continue;
-        }
-        zip.start_file(shown, options.large_file(bytes >= u64::from(u32::MAX))).map_err(failed)?;
-        let at = top.at(top.path.join(&name).map_err(refusal)?);
-        let mut blocks = Box::pin(read_blocks(share.clone(), at, version, 0..bytes));
-        while let Some(block) = blocks.try_next().await? {
-            zip.write_all(&block).map_err(failed)?;
-            sender.send(take()).await.map_err(failed)?;
+    let mut parts = Vec::new();
+    for FileInfo { name, bytes, version, .. } in entries.iter().filter(|entry| entry.bytes > 0) {
+        let at = top.at(top.path.join(name).map_err(refusal)?);
+        parts.push(split_into_blocks(at, version.clone(), 0..*bytes));
+    }
+    let mut blocks = Box::pin(read_blocks(share, parts.into_iter().flatten()));
+    let mut writer = Writer::new(format);
+    for entry in &entries {
+        writer.begin_entry(entry).map_err(failed)?;
+        for _ in 0..entry.bytes.div_ceil(BLOCK_BYTES as u64) {
+            let block = blocks.try_next().await?.unwrap_or_default();
+            writer.write(&block).map_err(failed)?;
+            if let Some(bytes) = writer.take_if_full() {
+                sender.send(Ok(bytes)).await.map_err(failed)?;
+            }
         }
     }
-    zip.finish().map_err(failed)?;
-    sender.send(take()).await.map_err(failed)
-}
-
-/// The format has no time zone, and no year before 1980.
-fn zip_time(seconds: i64) -> Option<DateTime> {
-    let time = Timestamp::from_second(seconds).ok()?.to_zoned(TimeZone::UTC);
-    let [month, day, hour, minute, second] =
-        [time.month(), time.day(), time.hour(), time.minute(), time.second()].map(i8::unsigned_abs);
-    DateTime::from_date_and_time(time.year().try_into().ok()?, month, day, hour, minute, second).ok()
+    sender.send(Ok(writer.finish().map_err(failed)?)).await.map_err(failed)
 }

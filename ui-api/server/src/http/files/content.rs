@@ -19,7 +19,7 @@ use hearth_wire::ApiError;
 
 use super::query::SharedQuery;
 use super::share::Readable;
-use crate::files::{formats, read_blocks};
+use crate::files::{formats, read_blocks, split_into_blocks};
 
 /// Without a format, the browser saves the file.
 pub(super) fn headers(name: &str, format: Option<(FilePreview, &str)>) -> [(HeaderName, String); 6] {
@@ -77,7 +77,8 @@ pub(super) async fn download(
         None => (StatusCode::OK, None),
     };
     let range = part.unwrap_or(0..bytes);
-    let (length, content) = (range.end - range.start, read_blocks(Arc::new(share), at, version, range));
+    let (length, content) =
+        (range.end - range.start, read_blocks(Arc::new(share), split_into_blocks(at, version, range)));
     // A token has few streams, and a page may show many small pictures.
     let content =
         if length <= BLOCK_BYTES as u64 { Body::from(content.try_concat().await?) } else { body(content) };

@@ -79,8 +79,15 @@ pub(super) fn copy(
         original.count_links_once(&mut Default::default());
     }
     let links = MovedLinks::new(rustix::io::fcntl_dupfd_cloexec(&uploads, 0).about(name)?);
-    let mut copy = TreeCopy { purpose, parent: parent_stat, remaining_bytes: original.total_bytes(), links };
+    // A move reads each file back from the disk. Other file systems may not report a failure when they are flushed whole.
+    let flushes_once = purpose == Purpose::Copy
+        && !original.children.is_empty()
+        && !UNSTABLE_INODES.contains(&file_system_type(&target.directory)?)
+        && !walk::is_network(uploads.as_fd());
+    let remaining_bytes = original.total_bytes();
+    let mut copy = TreeCopy { purpose, parent: parent_stat, remaining_bytes, links, flushes_once };
     let copied = copy.entry(&source_parent, &mut original, (&uploads, &c_name(&unfinished)));
+    let copied = copied.and_then(|()| if flushes_once { Ok(rustix::fs::syncfs(&uploads)?) } else { Ok(()) });
     // A file that Samba still writes would be copied in part.
     let placed = match (copied.about(from.name()), original.is_unchanged(&source_parent).about(from.name())) {
         (_, Ok(false)) => Err(changed_meanwhile(from)),
@@ -119,9 +126,15 @@ struct TreeCopy {
     parent: Stat,
     remaining_bytes: u64,
     links: MovedLinks,
+    /// Whether the file system is flushed at the end, instead of each entry.
+    flushes_once: bool,
 }
 
 impl TreeCopy {
+    fn flush(&self, entry: &File) -> io::Result<()> {
+        if self.flushes_once { Ok(()) } else { entry.sync_all() }
+    }
+
     fn entry(
         &mut self,
         from: &OwnedFd,
@@ -169,7 +182,7 @@ impl TreeCopy {
         let target = File::from(target);
         self.set_metadata(&source.into(), &target)?;
         original.is_copied = true;
-        target.sync_all()
+        self.flush(&target)
     }
 
     fn file(&mut self, (from, old): (&OwnedFd, &CStr), (to, new): (&OwnedFd, &CStr)) -> io::Result<()> {
@@ -178,7 +191,7 @@ impl TreeCopy {
         let is_cloned = rustix::fs::ioctl_ficlone(&target, &source).is_ok();
         let written = if is_cloned { Vec::new() } else { self.fill(&source, &target)? };
         self.set_metadata(&source, &target)?;
-        target.sync_all()?;
+        self.flush(&target)?;
         if self.purpose == Purpose::Move { verify(&source, &target, &written) } else { Ok(()) }
     }
 
