@@ -54,7 +54,7 @@ done"""
 
 OPEN_LINK = f"""{LAPTOP} secret=$(sed 's/.*#//' /root/link$N)
 curl --fail --silent --cookie-jar /root/cookies --header Origin:http://hearth.local --json "{{\\"secret\\":\\"$secret\\"}}" \\
-    http://hearth.local/hearth/v1/visits | sed 's/.*"path":"\\([^"]*\\)".*/\\1/' >/root/visit"""
+    http://hearth.local/hearth/v1/visits | grep --only-matching '/hearth/v1/visits/[0-9a-f-]*' >/root/visit"""
 
 
 @dataclass(frozen=True)

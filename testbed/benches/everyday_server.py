@@ -20,6 +20,7 @@ from everyday_operations import (
 from everyday_table import Row
 
 BOX = Path(__file__).resolve().parent.parent / "box"
+MACHINE_ENV = BOX.parent / ".run/machine.env"
 SERVER_BOX, LAPTOP_BOX = "bench-server", "bench-laptop"
 
 
@@ -36,7 +37,7 @@ def set_up(package: Path) -> None:
     call(BOX, "up", SERVER_BOX)
     call(BOX, "up", LAPTOP_BOX, "--beside", SERVER_BOX)
     call(BOX, "install", SERVER_BOX, package)
-    image = call("docker", "images", "--format={{.Repository}}:{{.Tag}}", "*/sample/web:1").split()[0]
+    image = call("bash", "-c", 'source "$0" && docker pull --quiet "$HEARTH_TEST_IMAGE_PREFIX/web:1"', MACHINE_ENV)
     call(BOX, "load", SERVER_BOX, image)
     run(f"{LAPTOP} until curl --fail --silent http://hearth.local/hearth/v1/sign-in; do sleep 1; done")
     code = run("cat /var/lib/hearth/server/setup-code")
@@ -44,7 +45,7 @@ def set_up(package: Path) -> None:
     run(f"{LAPTOP} curl --fail --header Origin:http://hearth.local --json '{user}' http://hearth.local/hearth/v1/setup")
     run(f"docker tag {image} {IMAGE}; hearth share media --write anna --link anna; hearth wait share/media")
     run(PREPARE_SERVER)
-    token = run("hearth token create bench --role admin --namespace '*'")
+    token = run("hearth token create bench --role admin")
     run(f"{LAPTOP} echo 'oauth2-bearer = {token}' >/root/token\n{PREPARE_LAPTOP}")
     for size in MEGABYTES:
         link = run("hearth link create media/film$N --user anna", size)
