@@ -43,7 +43,7 @@ export interface Endpoints {
   "POST /hearth/v1/drift/{plural}/{name}": { path: { plural: string; name: string; }; body: Schemas["DriftRequest"]; response: Schemas["DriftOutcome"]; };
   "POST /hearth/v1/dry-run": { body: Schemas["DryRunRequest"]; response: Schemas["DryRunReport"]; };
   "GET /hearth/v1/files": { response: Schemas["FileShares"]; };
-  "GET /hearth/v1/files/{share}/archive": { path: { share: string; }; query?: { name?: string[]; path?: string; ticket?: string; trash?: boolean; }; };
+  "GET /hearth/v1/files/{share}/archive": { path: { share: string; }; query?: { name?: string[]; path?: string; tar?: boolean; ticket?: string; trash?: boolean; }; };
   "GET /hearth/v1/files/{share}/content": { path: { share: string; }; query?: { download?: boolean; path?: string; ticket?: string; trash?: boolean; version?: string; }; };
   "POST /hearth/v1/files/{share}/copy": { path: { share: string; }; body: Schemas["FileTransfer"]; response: Schemas["FileChange"]; };
   "POST /hearth/v1/files/{share}/create-folder": { path: { share: string; }; body: Schemas["FileRequest"]; response: Schemas["FileChange"]; };
@@ -325,6 +325,8 @@ export interface Schemas {
     name?: string[];
     /** @default "" */
     path?: string;
+    /** Sends a tar file instead of a ZIP file. @default false */
+    tar?: boolean;
     /** The ticket from the list of Shares, for a browser request that cannot send headers. @default null */
     ticket?: string | null;
     /** Whether the path is in the recycle bin. @default false */
