@@ -3,7 +3,7 @@
 
     sudo testbed/benches/everyday.py PACKAGE.deb [--only TEXT] [--rounds 3]
 
-It needs the boxes and images of `testbed/test --box`; testbed/benches/README.md explains the measurements.
+It needs the boxes and images of `testbed/test --box`; testbed/benches/everyday.md explains the measurements.
 """
 
 import argparse
