@@ -27,7 +27,8 @@ pub(super) async fn run(path: &str, local: &Path, client: &Client, out: &Output)
     };
     let failed = |error: io::Error| local_failure(&target, &error);
     if target.symlink_metadata().is_ok() {
-        return Err(failed(io::ErrorKind::AlreadyExists.into()));
+        let message = format!("{} already exists; choose another name or folder", target.display());
+        return Err(Failure::new(Exit::Rejected, message));
     }
     let (parent, bar) = (target.parent().unwrap_or(local), Bar::new(out));
     let progress = |done, total| bar.set_bytes(done, total);
