@@ -66,7 +66,7 @@ enum FilesCommand {
     Download {
         /// File or folder to download, as SHARE/PATH or APP:PATH.
         path: String,
-        /// Existing local folder to download into, or a file to create. As a file, a folder is saved in zip format.
+        /// Existing local folder to download into, or a file to create. A folder saved to a file is zipped.
         file: PathBuf,
     },
     /// Move or rename a file or a folder. For an app's files, write both paths as APP:PATH.
