@@ -43,13 +43,20 @@ until hearth backup now; do sleep 2; done
 echo {PASSWORD} >password; {RESTIC} init
 for N in $(seq {ITEMS[1]}); do {RESTIC} backup {FOLDERS}/item$N; done"""
 
-# The dashboard sends each file with one request, three at a time.
+# The dashboard sends 100 small files with each request, three requests at a time.
 PREPARE_LAPTOP = f"""{CREATE_INPUTS}
 for N in {FILES[0]} {FILES[1]}; do
     for name in $(ls files$N); do
         echo "upload-file = /root/files$N/$name"
         echo "url = {API}/upload?path=new/$name&bytes=4096&modified=1700000000"
     done >uploads$N
+    ls files$N | split --lines 100 - names$N-
+    for names in names$N-*; do
+        sed 's|.*|{{"path":"new/&","bytes":4096,"modified":1700000000}}|' $names | paste -sd, | sed 's/.*/[&]/' >batch-$names
+        (cd files$N; xargs cat <../$names) >>batch-$names
+        echo "upload-file = /root/batch-$names"
+        echo "url = {API}/upload-batch"
+    done >batches$N
 done"""
 
 OPEN_LINK = f"""{LAPTOP} secret=$(sed 's/.*#//' /root/link$N)
@@ -92,10 +99,18 @@ OPERATIONS = [
     Operation("CLI: upload small files", "hearth files upload /root/files$N media/new", FILES, PUT_FILES, 1, reset=CLEAN),
     Operation(
         "API: upload small files",
-        f"{CURL} --parallel --parallel-max 3 --retry 9 --config /root/uploads$N",
+        f"""{CURL} --parallel --parallel-max 3 --config /root/batches$N >/root/results
+        [ $(grep --only-matching '"code":200' /root/results | wc --lines) = $N ]""",
         FILES,
         PUT_FILES,
         1,
+        reset=CLEAN,
+    ),
+    Operation(
+        "API: upload small files one by one",
+        f"{CURL} --parallel --parallel-max 3 --retry 9 --config /root/uploads$N",
+        FILES,
+        PUT_FILES,
         reset=CLEAN,
     ),
     Operation("CLI: upload a large file", "hearth files upload /root/film$N media/new", MEGABYTES, PUT_FILM, reset=CLEAN),

@@ -16,8 +16,11 @@ start_build() {
     [ -z "${HEARTH_BINARY:-}" ] || return 0
     ensure_cargo
     : >"$RUN_DIR/build.log"
-    in_background build as_owner cargo build --locked --profile "$BUILD_PROFILE" --manifest-path "$REPO/Cargo.toml" \
-        --package hearth --bin hearth
+    # With the profile and the features of the tests, testbed/test compiles no library again. There are no examples, but
+    # asking for them enables the features of the development dependencies.
+    local selection=(--profile test --workspace --examples)
+    [ "$BUILD_PROFILE" = dev ] || selection=(--profile "$BUILD_PROFILE" --package hearth)
+    in_background build as_owner cargo build --locked --manifest-path "$REPO/Cargo.toml" "${selection[@]}" --bin hearth
     BUILD_PID=$!
 }
 

@@ -7,9 +7,14 @@
 //! lets Hearth's unprivileged server send the call to its privileged agent.
 
 use hearth_backend_macros::backend;
+use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
-use crate::files::{FilePath, FileRef};
+use crate::files::{FileInfo, FilePath, FileRef};
+use crate::remote::Base64;
+
+/// The most files that [`FileChanges::create_files`] accepts. It keeps all of them open.
+pub const MAX_NEW_FILES: usize = 100;
 
 /// New entries inherit their directory's owner and mode, as they do through Samba. Only `replace` replaces a file.
 /// Elsewhere, a taken name is a [`BackendError::Conflict`]. A write that would cause a recycle bin to be purged fails
@@ -31,6 +36,15 @@ pub trait FileChanges: Send + Sync {
     /// Makes an upload durable, sets its time, and moves it to its destination in an existing directory.
     #[write(FinishUpload, remote = FinishUpload)]
     async fn finish(&self, upload: &FileRef, to: &FilePath, modified: i64) -> Result<(), BackendError>;
+
+    /// Creates small files and their parent directories in a shared directory, and makes them durable together. Each file
+    /// appears whole or not at all, and has its own result. The path of `top` is not used.
+    #[write(CreateSharedFiles, remote = CreateSharedFiles)]
+    async fn create_files(
+        &self,
+        top: &FileRef,
+        files: &[NewFile],
+    ) -> Result<Vec<NewFileResult>, BackendError>;
 
     /// Renames an upload or a file over an existing file in the same data directory, in one atomic step. The result keeps the
     /// old file's owner and permissions, but no setuid bit. Only an app's files can be replaced.
@@ -67,3 +81,14 @@ pub trait FileChanges: Send + Sync {
     #[write(RemoveSharedFile, remote = RemoveSharedFile)]
     async fn remove(&self, at: &FileRef) -> Result<(), BackendError>;
 }
+
+#[derive(Clone, Serialize, Deserialize)]
+pub struct NewFile {
+    pub path: FilePath,
+    /// In seconds since 1970.
+    pub modified: i64,
+    pub content: Base64<Vec<u8>>,
+}
+
+/// `None` if the file was created, and otherwise the entry that already has its name.
+pub type NewFileResult = Result<Option<FileInfo>, BackendError>;

@@ -11,6 +11,7 @@ import { AGENT_PID, type Home, withInstalledHome } from '../support/home';
 const BYTES = Number(process.env.HEARTH_BENCHMARK_GIGABYTES) * 1e9;
 const FOLDER = '/var/lib/hearth/folders/ben/files';
 const ROUNDS = 7;
+const SMALL_FILES = 2000;
 const SERVER_PID = `$(pgrep -n -f '^[^ ]*hearth serve')`;
 const UNTIL_HALFWAY = `until find '${FOLDER}/#recycle' -size +${BYTES / 2}c 2>/dev/null | grep -q .; do sleep 0.5; done`;
 const PROCESSORS = availableParallelism();
@@ -21,6 +22,7 @@ test('files', ({ launchOptions }) => {
   test.setTimeout(0);
   return withInstalledHome(launchOptions, async (home) => {
     await compareFolders(home);
+    await compareSmallUploads(home);
     const film = join(home.directory, 'film.bin');
     await run('sh', ['-c', `head -c ${BYTES} /dev/urandom >${film}; sync`]);
     await divideProcessors(home);
@@ -66,6 +68,38 @@ async function compareFolders({ server, ben }: Home): Promise<void> {
   console.log(
     `50,000 files in ${large.toFixed()} ms, 100 in ${small.toFixed()} ms, ratio ${(large / small).toFixed(2)}`,
   );
+}
+
+async function compareSmallUploads(home: Home): Promise<void> {
+  const { server, ben } = home;
+  const folder = join(home.directory, 'small');
+  await run('sh', [
+    '-ec',
+    `mkdir ${folder}; head -c ${SMALL_FILES * 4096} /dev/urandom | split -b 4096 -a 4 - ${folder}/`,
+  ]);
+  const sum = await run('sh', ['-c', `cat ${folder}/* | cksum`]);
+  const time = async (upload: () => Promise<unknown>) => {
+    const start = performance.now();
+    await upload();
+    const milliseconds = performance.now() - start;
+    expect(await server.run(`cat ${FOLDER}/small/* | cksum; rm -r ${FOLDER}/small; sync`)).toBe(sum);
+    return milliseconds;
+  };
+  const put = `${smbclient('ben', 'ben')} -c 'recurse; prompt; lcd ${home.directory}; mput small' 2>/dev/null`;
+  for (let round = 0; round < 3; round++) {
+    const samba = await time(() => onLaptop(home, 'sh', '-c', put));
+    await ben.goto('/files/ben', { waitUntil: 'networkidle' });
+    const [chooser] = await Promise.all([ben.waitForEvent('filechooser'), press(ben, t.files.uploadFolder)]);
+    const own = await time(async () => {
+      await chooser.setFiles(folder);
+      const finished = t.files.uploads.finished(SMALL_FILES, SMALL_FILES);
+      await ben.waitForFunction((text) => document.body.textContent?.includes(text), finished, {
+        polling: 50,
+        timeout: 0,
+      });
+    });
+    console.log(`small files in ${own.toFixed()} ms against ${samba.toFixed()} ms, ratio ${(own / samba).toFixed(2)}`);
+  }
 }
 
 async function speedOf(transfer: () => Promise<unknown>): Promise<number> {

@@ -136,6 +136,30 @@ pub struct FileUpload {
     pub lacks_room: bool,
 }
 
+/// The most files in one batch.
+pub const MAX_BATCH_FILES: usize = 100;
+/// The largest body of a batch, including its list.
+pub const MAX_BATCH_BYTES: usize = 3 << 20;
+
+/// An entry of the list with which a batch begins.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct BatchFile {
+    pub path: String,
+    pub bytes: usize,
+    /// The modification time, in seconds since 1970.
+    pub modified: i64,
+}
+
+/// The result for one file of a batch.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+pub struct BatchResult {
+    pub path: String,
+    /// The HTTP status that uploading only this file would return. It is 200 once the file is stored.
+    pub code: u16,
+    /// Why the file was not stored.
+    pub error: Option<String>,
+}
+
 /// What happens if the name is taken.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum IfExists {

@@ -5,8 +5,10 @@
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
 use async_trait::async_trait;
+use hearth_backends::file_changes::{NewFile, NewFileResult};
 use hearth_backends::file_systems::Space;
 use hearth_backends::files::recycling::Purge;
 use hearth_backends::files::{
@@ -211,6 +213,19 @@ impl Disk {
 }
 
 impl Machine {
+    async fn create_file(&self, top: &FileRef, file: &NewFile) -> NewFileResult {
+        if let Some(existing) = Files::inspect(self, &top.at(file.path.clone())).await? {
+            return Ok(Some(existing));
+        }
+        // Batches run at the same time.
+        let hash = BuildHasherDefault::<DefaultHasher>::new().hash_one(file.path.as_str());
+        let part = top.at(FilePath::uploads().join(&format!("batch-{hash:x}"))?);
+        FileChanges::remove(self, &part).await?;
+        FileChanges::write(self, &part, 0, file.content.0.clone()).await?;
+        FileChanges::create_directory(self, &top.at(file.path.parent().unwrap_or_default())).await?;
+        FileChanges::finish(self, &part, &file.path, file.modified).await.map(|()| None)
+    }
+
     fn read_files<T>(
         &self,
         at: &FileRef,
@@ -382,6 +397,20 @@ impl FileChanges for Machine {
             Ok(())
         })
         .await
+    }
+
+    async fn create_files(
+        &self,
+        top: &FileRef,
+        files: &[NewFile],
+    ) -> Result<Vec<NewFileResult>, BackendError> {
+        top.shared()?;
+        self.check_reachable(Backend::Disk)?;
+        let mut results = Vec::new();
+        for file in files {
+            results.push(self.create_file(top, file).await);
+        }
+        Ok(results)
     }
 
     async fn replace(

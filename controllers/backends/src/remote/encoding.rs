@@ -15,7 +15,14 @@ use crate::instance_files::{MountedFile, MountedFiles};
 type Files = BTreeMap<String, Vec<u8>>;
 
 /// A wrapper that serializes the file contents in `T` as base64 strings.
+#[derive(Clone)]
 pub struct Base64<T>(pub T);
+
+impl Serialize for Base64<Vec<u8>> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(&BASE64.encode(&self.0))
+    }
+}
 
 impl Serialize for Base64<Files> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {

@@ -5,9 +5,9 @@
 
 use crate::endpoint::endpoints;
 use crate::files::{
-    AppMounts, ArchiveQuery, FileChange, FileDeletion, FileEntry, FileListQuery, FilePage, FileQuery,
-    FileRequest, FileShares, FileText, FileTextChange, FileTextQuery, FileTransfer, FileUpload, FoundFiles,
-    UploadQuery,
+    AppMounts, ArchiveQuery, BatchResult, FileChange, FileDeletion, FileEntry, FileListQuery, FilePage,
+    FileQuery, FileRequest, FileShares, FileText, FileTextChange, FileTextQuery, FileTransfer, FileUpload,
+    FoundFiles, UploadQuery,
 };
 use crate::links::{
     LinkAttachRequest, LinkExpiry, LinkExpiryRequest, LinkOptions, LinkRequest, LinkVisit, NewLink,
@@ -60,6 +60,11 @@ endpoints! {
     /// Uploads a file, or the part that starts at `offset`. The file appears once it is complete.
     UploadFile(share): PUT "/hearth/v1/files/{share}/upload"
         { access: SignedIn, query: UploadQuery, body: Binary, returns: FileUpload }
+
+    /// Uploads several small files. The body is one line with a JSON array of each file's `path`, `bytes` and `modified`,
+    /// followed by their contents. It replaces no file, and returns the results in the same order.
+    UploadBatch(share): PUT "/hearth/v1/files/{share}/upload-batch"
+        { access: SignedIn, body: Binary, returns: List<BatchResult> }
 
     /// Discards an unfinished upload.
     DiscardUpload(share): DELETE "/hearth/v1/files/{share}/upload" { access: SignedIn, query: UploadQuery }

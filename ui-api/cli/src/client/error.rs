@@ -120,9 +120,10 @@ fn advice(address: &str, installation: Installation) -> String {
     format!("{first}; to use a different server, pass --kubeconfig FILE")
 }
 
-impl From<ApiError> for Failure {
-    fn from(api_error: ApiError) -> Self {
-        let exit = match api_error.code {
+impl ApiError {
+    /// The exit code for an error with this HTTP status.
+    pub(crate) fn exit_for(code: u16) -> Exit {
+        match code {
             401 | 403 => Exit::NotAllowed,
             404 => Exit::NotFound,
             409 => Exit::Conflict,
@@ -130,7 +131,13 @@ impl From<ApiError> for Failure {
             // 507: the disk is full.
             400..=499 | 507 => Exit::Rejected,
             _ => Exit::Bug,
-        };
+        }
+    }
+}
+
+impl From<ApiError> for Failure {
+    fn from(api_error: ApiError) -> Self {
+        let exit = ApiError::exit_for(api_error.code);
         let problems = api_error.problems.iter().map(|problem| format!("  {problem}")).collect();
         let failure = Self::new(exit, api_error.message);
         match exit {

@@ -1,6 +1,9 @@
-//! `hearth share`.
+//! `hearth share`, and uploads to a share.
 
+use hearth_backends::BackendError;
 use hearth_cli::exit::Exit;
+use hearth_fake::Op;
+use serde_json::Value;
 
 use super::full_server::FullServer;
 
@@ -51,4 +54,40 @@ async fn share_changes_rights_of_named_users_only() {
     server.until(&["get", "shares", "-n", "ben"], "smb://hearth.local/ben").await;
     let squatted = server.run(&["share", "files", "-n", "ben", "--name", "photos", "--read", "anna"]).await;
     assert!(squatted.stderr.contains("such as ben-photos"), "{squatted:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn folder_upload_reports_exactly_which_files_arrived() {
+    let server = FullServer::start().await;
+    for (kind, name) in [("User", "anna"), ("Folder", "media")] {
+        let manifest = format!(
+            "{{ apiVersion: hearth.dev/v1, kind: {kind}, metadata: {{ name: {name} }}, spec: {{}} }}"
+        );
+        assert_eq!(server.apply(&manifest, &[]).await.exit, Exit::Done);
+    }
+    assert_eq!(server.run(&["share", "media", "--write", "anna"]).await.exit, Exit::Done);
+    server.until(&["get", "share/media"], "Ready").await;
+    let local = server.folder.path().join("trip");
+    std::fs::create_dir(&local).unwrap();
+    (100..250).for_each(|number| std::fs::write(local.join(number.to_string()), number.to_string()).unwrap());
+    let upload = async || {
+        let output = server.run(&["files", "upload", local.to_str().unwrap(), "media", "-o", "json"]).await;
+        let report: Value = serde_json::from_str(&output.stdout).unwrap();
+        let count = |list: &str| report[list].as_array().unwrap().len();
+        (output.exit, ["uploaded", "failed", "unconfirmed"].map(count))
+    };
+
+    server.machine.fail_next(Op::FinishUpload, BackendError::Unavailable("the disk hangs".into()));
+    let (exit, [uploaded, failed, unconfirmed]) = upload().await;
+    assert_eq!((exit, failed, unconfirmed), (Exit::Unreachable, 0, 1));
+    let listing = server.run(&["files", "list", "media/trip", "-o", "json"]).await;
+    let listing: Value = serde_json::from_str(&listing.stdout).unwrap();
+    assert!(
+        listing["items"].as_array().unwrap().len() == uploaded && uploaded < 149,
+        "{uploaded}: {listing}"
+    );
+
+    assert_eq!(upload().await, (Exit::Done, [150, 0, 0]));
+    std::fs::write(local.join("170"), "changed").unwrap();
+    assert_eq!(upload().await, (Exit::Conflict, [149, 1, 0]));
 }

@@ -12,7 +12,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use futures::StreamExt;
 use hearth_api::Endpoint;
-use hearth_api::endpoints::files::UploadFile;
+use hearth_api::endpoints::files::{UploadBatch, UploadFile};
 use hearth_api::endpoints::users::WhoAmI;
 use hearth_meta::text;
 use hearth_wire::{AccessRequest, ApiError, Caller, Users};
@@ -42,8 +42,11 @@ pub(crate) struct Authenticator {
 }
 
 fn is_upload(method: &axum::http::Method, path: &str) -> bool {
-    let (start, end) = UploadFile::DECLARATION.path.split_once("{share}").unwrap_or_default();
-    method == "PUT" && path.strip_circumfix(start, end).is_some_and(|share| !share.contains('/'))
+    let matches = |declared: &str| {
+        let (start, end) = declared.split_once("{share}").unwrap_or_default();
+        path.strip_circumfix(start, end).is_some_and(|share| !share.contains('/'))
+    };
+    method == "PUT" && (matches(UploadFile::DECLARATION.path) || matches(UploadBatch::DECLARATION.path))
 }
 
 /// Middleware that adds the [`Caller`] to each request, and refuses requests without one unless their path is open. An outer

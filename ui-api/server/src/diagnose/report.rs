@@ -190,7 +190,7 @@ fn describe_kind(object: &Object) -> Vec<String> {
             details.extend(version.map(|version| format!("version {version}")));
         }
         if let Some(update) = &app.update {
-            let held = if update.held { " and held" } else { "" };
+            let held = if update.held { " and on hold" } else { "" };
             details.push(format!("last update ({:?}) {:?}{held}", update.trigger, update.phase));
         }
     }

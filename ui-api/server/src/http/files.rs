@@ -23,6 +23,7 @@ use crate::files::{cache, formats, refusal};
 
 mod app;
 mod archive;
+mod batch;
 mod changes;
 mod content;
 pub(super) mod links;
@@ -66,6 +67,7 @@ pub(super) fn routes(
         .endpoint::<api::DownloadArchive, _>(archive::download)
         .endpoint::<api::ShowUpload, _>(upload::show)
         .endpoint::<api::UploadFile, _>(upload::receive)
+        .endpoint::<api::UploadBatch, _>(batch::receive)
         .endpoint::<api::DiscardUpload, _>(upload::discard)
         .endpoint::<api::CreateFolder, _>(changes::create_folder)
         .endpoint::<api::MoveFile, _>(changes::move_file)

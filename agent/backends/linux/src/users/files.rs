@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use hearth_backends::file_changes::{NewFile, NewFileResult};
 use hearth_backends::file_systems::Space;
 use hearth_backends::files::recycling::Purge;
 use hearth_backends::files::{
@@ -25,6 +26,7 @@ use crate::users::purges::PurgeLog;
 
 mod app_data;
 mod arrivals;
+mod batch;
 mod change;
 mod copy;
 mod edit;
@@ -56,6 +58,7 @@ pub struct LinuxFiles {
     /// For those that walk through a tree.
     slow_calls: Slots,
     searches: Slots,
+    batches: Slots,
     /// An edit can wait long for the lock of the data directories.
     edits: Slots,
     pictures: Slots,
@@ -75,9 +78,9 @@ impl Slots {
 
 impl LinuxFiles {
     pub fn new(folders: LinuxFolders) -> Self {
-        let [calls, slow_calls, searches, edits, pictures] =
-            [MAX_CALLS, MAX_SLOW_CALLS, 1, 1, MAX_PICTURES].map(Slots::new);
-        Self { folders, disk: None, calls, slow_calls, searches, edits, pictures }
+        let [calls, slow_calls, searches, batches, edits, pictures] =
+            [MAX_CALLS, MAX_SLOW_CALLS, 1, 1, 1, MAX_PICTURES].map(Slots::new);
+        Self { folders, disk: None, calls, slow_calls, searches, batches, edits, pictures }
     }
 
     /// Lets it open the data directories of these volumes.
@@ -283,6 +286,15 @@ impl FileChanges for LinuxFiles {
         }
         self.run(&self.calls, upload, move |top, path| change::finish((top, path), (top, &to), modified))
             .await
+    }
+
+    async fn create_files(
+        &self,
+        top: &FileRef,
+        files: &[NewFile],
+    ) -> Result<Vec<NewFileResult>, BackendError> {
+        let files = files.to_vec();
+        self.run(&self.batches, top, move |top, _| batch::create_files(top, &files)).await
     }
 
     async fn replace(

@@ -14,19 +14,24 @@ use hearth_api::files::{FileRequest, FileUpload, UploadQuery};
 use serde_json::json;
 use walkdir::WalkDir;
 
+use self::batch::Batches;
 use super::{find, local_failure, split};
 use crate::client::Client;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::output::bar::Bar;
 
+mod batch;
+
 /// Small enough to arrive within the server's minute at 1.2 Mbit/s.
 const SMALLEST_PIECE: u64 = 8 << 20;
 /// The server flushes each piece, so a fast connection gets larger ones.
 const LARGEST_PIECE: u64 = 64 << 20;
-/// Files up to this size are sent together, and without asking how much of them has arrived.
+/// Files up to this size are sent in parallel, and without asking how much of them has arrived.
 const SMALL_FILE_BYTES: u64 = 1 << 20;
 const SMALL_FILES_AT_ONCE: usize = 4;
+/// One is sent while the server stores the other.
+const BATCHES_AT_ONCE: usize = 2;
 
 static IS_UPLOADING_FOLDER: AtomicBool = AtomicBool::new(false);
 static IS_STOPPING: AtomicBool = AtomicBool::new(false);
@@ -99,16 +104,19 @@ pub(crate) fn request_stop() -> bool {
 async fn upload_items(items: &[Item], client: &Client, out: &Output) -> Outcome {
     IS_UPLOADING_FOLDER.store(true, Relaxed);
     let (bar, total) = (Bar::new(out), items.iter().filter_map(|item| item.bytes).sum());
-    let (small, large): (Vec<_>, Vec<_>) = items.iter().partition(|it| it.bytes <= Some(SMALL_FILE_BYTES));
+    let (batched, rest): (Vec<_>, Vec<_>) = items.iter().partition(|item| batch::accepts(item));
+    let (small, large): (Vec<_>, Vec<_>) =
+        rest.into_iter().partition(|it| it.bytes <= Some(SMALL_FILE_BYTES));
+    let batches = Batches::new(client);
     let (mut uploaded, mut failed, mut unconfirmed) = (Vec::new(), Vec::new(), Vec::new());
     let (exit, sent) = (Cell::new(Exit::Done), Cell::new(0));
     let progress = |bytes: u64| bar.set_bytes(sent.get() + bytes, Some(total));
     let may_start =
         || !IS_STOPPING.load(Relaxed) && !matches!(exit.get(), Exit::Unreachable | Exit::NotAllowed);
-    for (group, at_once) in [(small, SMALL_FILES_AT_ONCE), (large, 1)] {
-        let uploads =
-            group.into_iter().take_while(|_| may_start()).map(|item| upload_item(item, client, progress));
-        let mut results = stream::iter(uploads).buffer_unordered(at_once);
+    for (group, at_once) in [(batched, BATCHES_AT_ONCE), (small, SMALL_FILES_AT_ONCE), (large, 1)] {
+        let requests = batches.split(&group).take_while(|_| may_start());
+        let uploads = requests.map(|items| upload_together(items, &batches, client, progress));
+        let mut results = stream::iter(uploads).buffer_unordered(at_once).flat_map(stream::iter);
         while let Some((Item { target, bytes, .. }, result)) = results.next().await {
             sent.update(|sent| sent + bytes.unwrap_or_default());
             progress(0);
@@ -143,16 +151,30 @@ async fn upload_items(items: &[Item], client: &Client, out: &Output) -> Outcome 
     Ok(if done < all && IS_STOPPING.load(Relaxed) { Exit::Interrupted } else { exit.get() })
 }
 
-async fn upload_item<'a>(
-    item: &'a Item,
+async fn upload_together<'a>(
+    items: &[&'a Item],
+    batches: &Batches<'_>,
     client: &Client,
     progress: impl Fn(u64),
-) -> (&'a Item, Result<(), Failure>) {
-    let result = match item.bytes {
-        Some(_) => upload_file(&item.local, &item.target, client, progress).await.map(drop),
-        None => create_folder(&item.target, client).await,
-    };
-    (item, result)
+) -> Vec<(&'a Item, Result<(), Failure>)> {
+    if items.len() > 1
+        && let Some(results) = batches.upload(items).await
+    {
+        return items.iter().copied().zip(results).collect();
+    }
+    let mut results = Vec::new();
+    for item in items.iter().copied().take_while(|_| !IS_STOPPING.load(Relaxed)) {
+        let result = match item.bytes {
+            Some(_) => upload_file(&item.local, &item.target, client, &progress).await.map(drop),
+            None => create_folder(&item.target, client).await,
+        };
+        let is_lost = result.as_ref().is_err_and(|failure| failure.exit == Exit::Unreachable);
+        results.push((item, result));
+        if is_lost {
+            break;
+        }
+    }
+    results
 }
 
 async fn create_folder(target: &str, client: &Client) -> Result<(), Failure> {

@@ -1,19 +1,18 @@
 /** A PUT that reports its progress, which `fetch` cannot. */
 
 import { parseError, RequestError } from '../errors';
-import type { Schemas } from '../generated/api';
 import { sessionHeaders } from '../session-key';
 
 /** The server ends a request that stands still for 60 seconds, so a longer silence is a dead connection. */
 export const SILENCE_MILLISECONDS = 70_000;
 const REPORT_MILLISECONDS = 1000;
 
-export async function putBytes(
+export async function putBytes<Answer>(
   url: string,
   body: Blob,
   signal: AbortSignal,
   report: (sentBytes: number) => void,
-): Promise<Schemas['FileUpload']> {
+): Promise<Answer> {
   signal.throwIfAborted();
   const request = new XMLHttpRequest();
   const abort = () => request.abort();

@@ -29,9 +29,11 @@ const MAX_CONFLICTS = 8;
 
 type UploadQuery = Partial<QueryOf<'PUT /hearth/v1/files/{share}/upload'>>;
 
+export const modifiedAt = (file: File) => Math.max(Math.floor(file.lastModified / 1000), 0);
+
 const locate = ({ share, path, file }: Transfer, more?: UploadQuery) => ({
   path: { share },
-  query: { path, bytes: file.size, modified: Math.max(Math.floor(file.lastModified / 1000), 0), ...more },
+  query: { path, bytes: file.size, modified: modifiedAt(file), ...more },
 });
 
 const loadProgress = (transfer: Transfer, cancelled: AbortSignal) =>
@@ -58,7 +60,8 @@ export async function sendFile(
   const put = (start: number, piece: Blob, onlyIfNew = false) => {
     const target = locate(transfer, { offset: start, ifExists, permanently, onlyIfNew });
     const onProgress = (bytes: number) => report({ sentBytes: start + bytes, isInterrupted: false });
-    return putBytes(urlOf('PUT /hearth/v1/files/{share}/upload', target), piece, signal, onProgress);
+    const url = urlOf('PUT /hearth/v1/files/{share}/upload', target);
+    return putBytes<Schemas['FileUpload']>(url, piece, signal, onProgress);
   };
   for (;;) {
     try {

@@ -1,6 +1,7 @@
 /** The uploads of this tab. They live outside React, so that they continue on other pages. */
 import { useSyncExternalStore } from 'react';
 import { createDirectory, type IfExists, isFolderAt } from '../files';
+import { fillBatch, fitsBatch, sendBatch } from './send-batch';
 import { discardPart, isBinFull, isNameTaken, sendFile } from './send-file';
 
 export interface Upload {
@@ -15,6 +16,8 @@ export interface Upload {
   isBinFull?: boolean;
   /** Whether a folder has this name. A folder can't be replaced. */
   meetsFolder?: boolean;
+  /** Whether a batch did not store it. Its own request then retries, or shows the cause. */
+  isSentAlone?: boolean;
   state: 'queued' | 'sending' | 'nameTaken' | 'failed' | 'skipped' | 'done';
   sentBytes: number;
   isInterrupted?: boolean;
@@ -28,6 +31,7 @@ const AT_ONCE = 3;
 const RENDER_MILLISECONDS = 100;
 
 const listeners = new Set<() => void>();
+/** A batch is listed under its first file. */
 const running = new Map<Upload, AbortController>();
 /** By share, because replacing is permanent in some shares and can be undone in others. */
 const choicesForAll = new Map<string, NameChoice>();
@@ -62,9 +66,29 @@ function publish(): void {
 function startNext(): void {
   for (const upload of uploads) {
     if (running.size >= AT_ONCE) break;
-    if (upload.state === 'queued') void run(upload);
+    if (upload.state !== 'queued') continue;
+    const batch = isBatchable(upload) ? fillBatch(listBatchable(upload)) : [];
+    void (batch.length > 1 ? runBatch(upload, batch) : run(upload));
   }
   publish();
+}
+
+const isBatchable = (upload: Upload): upload is Upload & { file: File } =>
+  upload.state === 'queued' && upload.ifExists === 'Refuse' && !upload.isSentAlone && fitsBatch(upload);
+
+function* listBatchable({ share }: Upload) {
+  for (const upload of uploads) if (upload.share === share && isBatchable(upload)) yield upload;
+}
+
+async function runBatch(first: Upload, batch: (Upload & { file: File })[]): Promise<void> {
+  const controller = new AbortController();
+  running.set(first, controller);
+  for (const upload of batch) upload.state = 'sending';
+  const stored = await sendBatch(first.share, batch, controller.signal).catch((): boolean[] => []);
+  for (const [index, upload] of batch.entries())
+    Object.assign(upload, stored[index] ? { state: 'done' } : { state: 'queued', isSentAlone: true });
+  running.delete(first);
+  startNext();
 }
 
 async function run(upload: Upload): Promise<void> {

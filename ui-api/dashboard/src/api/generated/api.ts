@@ -63,6 +63,7 @@ export interface Endpoints {
   "DELETE /hearth/v1/files/{share}/upload": { path: { share: string; }; query: { bytes: number; ifExists?: Schemas["IfExists"]; modified: number; offset?: number; onlyIfNew?: boolean; path: string; permanently?: boolean; }; response: void; };
   "GET /hearth/v1/files/{share}/upload": { path: { share: string; }; query: { bytes: number; ifExists?: Schemas["IfExists"]; modified: number; offset?: number; onlyIfNew?: boolean; path: string; permanently?: boolean; }; response: Schemas["FileUpload"]; };
   "PUT /hearth/v1/files/{share}/upload": { path: { share: string; }; query: { bytes: number; ifExists?: Schemas["IfExists"]; modified: number; offset?: number; onlyIfNew?: boolean; path: string; permanently?: boolean; }; };
+  "PUT /hearth/v1/files/{share}/upload-batch": { path: { share: string; }; };
   "GET /hearth/v1/files/{share}/versions": { path: { share: string; }; query?: { olderThan?: string; path?: string; version?: string; }; response: Schemas["FileVersions"]; };
   "GET /hearth/v1/files/{share}/versions/entries": { path: { share: string; }; query?: { olderThan?: string; path?: string; version?: string; }; response: Schemas["EarlierFolder"]; };
   "GET /hearth/v1/files/{share}/versions/restore": { path: { share: string; }; query: { id: string; }; response: Schemas["VersionRestore"]; };
@@ -392,6 +393,14 @@ export interface Schemas {
   /** `POST /hearth/v1/backup-spaces/NAME/code`. It holds the only copy of the code, so it is never logged. */
   BackupSpaceCode: {
     code: string;
+  };
+  /** The result for one file of a batch. */
+  BatchResult: {
+    /** The HTTP status that uploading only this file would return. It is 200 once the file is stored. */
+    code: number;
+    /** Why the file was not stored. */
+    error: string | null;
+    path: string;
   };
   BearerToken: {
     /** The only copy of the token. */

@@ -79,7 +79,7 @@ export const reasons: Record<string, ReasonWords> = {
     advice: 'Enter the disk’s passphrase or recovery key under Storage.',
   },
   DiskKeyUnconfirmed: {
-    state: 'has an unsaved recovery key',
+    state: 'has an unsaved disk recovery key',
     title: (name) => `Save the recovery key for disk ${name}`,
     advice: 'Print and confirm the disk recovery key under Storage before the server restarts.',
   },
@@ -326,12 +326,12 @@ export const reasons: Record<string, ReasonWords> = {
       'Plug in the backup disk, or check the backup server’s connection, password and free space. Hearth retries automatically.',
   },
   BackupKeyRequired: {
-    state: 'needs its recovery key',
+    state: 'needs its backup recovery key',
     title: (name) => `Enter the recovery key for the backups on ${name}`,
     advice: 'This backup target already contains backups. Enter their recovery key, or choose an empty target.',
   },
   BackupKeyUnconfirmed: {
-    state: 'has an unsaved recovery key',
+    state: 'has an unsaved backup recovery key',
     title: (name) => `Save the recovery key for the backups on ${name}`,
     advice:
       'If this server is lost, the backups can’t be restored without the key. Print it, or verify that you still have it.',

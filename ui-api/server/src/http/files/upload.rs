@@ -45,10 +45,9 @@ fn locate(query: &UploadQuery, share: &OpenShare) -> Result<(FileRef, FileRef), 
     Ok((target.clone(), target.at(unfinished)))
 }
 
-fn is_same(query: &UploadQuery, file: &FileInfo) -> bool {
-    !file.is_directory
-        && file.bytes == query.bytes
-        && file.modified.abs_diff(query.modified) <= TIME_TOLERANCE
+/// Whether an existing file counts as the upload with this size and time.
+pub(super) fn is_same(file: &FileInfo, bytes: u64, modified: i64) -> bool {
+    !file.is_directory && file.bytes == bytes && file.modified.abs_diff(modified) <= TIME_TOLERANCE
 }
 
 fn complete(query: &UploadQuery, path: &FilePath) -> Json<FileUpload> {
@@ -67,7 +66,7 @@ pub(super) async fn show(
 ) -> Result<Json<FileUpload>, ApiError> {
     let (target, unfinished) = locate(&query, &share)?;
     let existing = share.find(&target).await?;
-    if existing.as_ref().is_some_and(|file| is_same(&query, file)) {
+    if existing.as_ref().is_some_and(|file| is_same(file, query.bytes, query.modified)) {
         return Ok(complete(&query, &target.path));
     }
     let received_bytes = progress::load(&share, &unfinished).await.map_err(refusal_to_continue)?;
@@ -113,14 +112,7 @@ pub(super) async fn split(body: Body, sender: mpsc::Sender<Result<Vec<u8>, ApiEr
     while failure.is_none()
         && let Some(part) = data.next().await
     {
-        failure = part.as_ref().err().map(|error| {
-            let message = text!(
-                UploadInterrupted,
-                "the upload was interrupted and can be resumed: {cause}",
-                cause = Text::detail(error)
-            );
-            ApiError::new(StatusCode::REQUEST_TIMEOUT, "Timeout", message)
-        });
+        failure = part.as_ref().err().map(interrupted);
         let mut part = part.unwrap_or_default();
         while !part.is_empty() {
             // Only full blocks, so that the next one does not change a page that the disk is writing.
@@ -144,7 +136,7 @@ async fn store(
     let ((target, unfinished), changes) = (locate(query, share)?, &share.backends.file_changes);
     let existing = share.find(&target).await?;
     match &existing {
-        Some(file) if is_same(query, file) => return Ok(complete(query, &target.path)),
+        Some(file) if is_same(file, query.bytes, query.modified) => return Ok(complete(query, &target.path)),
         Some(file) if query.if_exists == IfExists::Refuse => return Err(refusal(name_taken(&file.name))),
         _ => {}
     }
@@ -237,7 +229,16 @@ pub(super) fn wrong_size(bytes: u64) -> ApiError {
     ))
 }
 
-fn no_room() -> ApiError {
+pub(super) fn interrupted(error: &axum::Error) -> ApiError {
+    let message = text!(
+        UploadInterrupted,
+        "the upload was interrupted and can be resumed: {cause}",
+        cause = Text::detail(error)
+    );
+    ApiError::new(StatusCode::REQUEST_TIMEOUT, "Timeout", message)
+}
+
+pub(super) fn no_room() -> ApiError {
     refusal(BackendError::Failed(DISK_FULL.into()))
 }
 

@@ -25,6 +25,21 @@ async fn upload(client: &ApiClient, path: &str, content: &str) -> Answer {
     put(client, &format!("path={path}&bytes={}&modified=1", content.len()), content).await
 }
 
+/// The body of a batch with these paths and contents.
+pub(super) fn batch_of(files: &[(&str, &str)]) -> String {
+    let list =
+        files.iter().map(|(path, content)| json!({ "path": path, "bytes": content.len(), "modified": 1 }));
+    format!("{}\n{}", Value::from_iter(list), String::from_iter(files.iter().map(|(_, content)| *content)))
+}
+
+pub(super) fn codes_of(batch: Answer) -> Vec<u64> {
+    ok(batch)["items"].as_array().unwrap().iter().map(|item| item["code"].as_u64().unwrap()).collect()
+}
+
+async fn put_batch(client: &ApiClient, body: String) -> Answer {
+    client.send(Method::PUT, &format!("{FILES}/anna/upload-batch"), &[], body).await
+}
+
 async fn change(client: &ApiClient, verb: &str, body: Value) -> Answer {
     client.post(&format!("{FILES}/anna/{verb}"), &body).await
 }
@@ -53,6 +68,7 @@ async fn users_reach_only_what_their_shares_allow() {
         .await;
     for client in [&ben, &viewer] {
         assert_eq!(upload(client, "new.txt", "x").await.code, 403);
+        assert_eq!(put_batch(client, batch_of(&[("new.txt", "x")])).await.code, 403);
         for verb in ["create-folder", "move", "delete", "restore"] {
             assert_eq!(change(client, verb, json!({ "path": "diary.txt" })).await.code, 403, "{verb}");
         }
@@ -64,6 +80,40 @@ async fn users_reach_only_what_their_shares_allow() {
     );
     for path in ["..", "a/../../ben", "%2Fetc", "%23recycle/.unfinished", "%23RECYCLE./x"] {
         assert_eq!(read(&anna, path).await.code, 400, "{path}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn batch_reports_each_file_and_replaces_none() {
+    let home = Household::start().await;
+    let anna = join(&home, "anna", "Member").await;
+    ok(upload(&anna, "taken", "old").await);
+    let batch = batch_of(&[
+        ("2025/notes", "two\nlines"),
+        ("../ben/planted", "x"),
+        ("taken", "newer"),
+        ("#recycle/hidden", "x"),
+        ("empty", ""),
+        ("last", "end"),
+    ]);
+    // A client that has lost the response sends the batch again.
+    for _ in 0..2 {
+        assert_eq!(codes_of(put_batch(&anna, batch.clone()).await), [200, 400, 409, 400, 200, 200]);
+    }
+    for (path, content) in [("2025/notes", "two\nlines"), ("taken", "old"), ("empty", ""), ("last", "end")] {
+        assert_eq!(read(&anna, path).await.text, content);
+    }
+    let whole = batch_of(&[("first", "1"), ("second", "22")]);
+    for (body, code, cause) in [
+        (whole[..whole.len() - 1].to_owned(), 400, "lists 3 bytes, but 2 follow"),
+        (format!("{whole}3"), 400, "lists 3 bytes, but 4 follow"),
+        ("first".to_owned(), 400, "JSON array"),
+        (batch_of(&[("first", "1"); 101]), 413, "at most 100 files"),
+        (batch_of(&[("first", &"1".repeat(3 << 20))]), 413, "3 MiB"),
+    ] {
+        let answer = put_batch(&anna, body).await;
+        assert!(answer.code == code && answer.text.contains(cause), "{}", answer.text);
+        assert_eq!(read(&anna, "first").await.code, 404);
     }
 }
 

@@ -19,7 +19,7 @@ use hearth_server::config::ServeOptions;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Value, json};
 
-use super::files::join;
+use super::files::{batch_of, codes_of, join};
 use super::{Household, ok, until};
 use crate::private_host;
 use crate::test_server::{Answer, ApiClient};
@@ -249,6 +249,7 @@ async fn moves_and_undo_keep_every_file() {
     undo_restores_the_exact_tree(&mut home).await;
     copy_that_a_crash_has_interrupted_is_removed(&mut home);
     upload_never_lands_under_a_mount(&home).await;
+    batch_stores_what_it_can_and_leaves_no_part(&home).await;
 }
 
 async fn move_on_one_disk_is_a_rename(home: &mut Home) {
@@ -327,7 +328,34 @@ fn copy_that_a_crash_has_interrupted_is_removed(home: &mut Home) {
 async fn upload_never_lands_under_a_mount(home: &Home) {
     shell("mkdir /mnt/usb/files/card; mount -t tmpfs card /mnt/usb/files/card", &[]);
     assert!(!home.upload("usb", "card/photo", "photo\n", "").await.code.is_success());
+    let batch = batch_of(&[("card/photo", "photo\n"), ("beside", "photo\n")]);
+    assert_eq!(codes_of(send(&home.anna, Method::PUT, "usb/upload-batch", &batch).await), [400, 200]);
     assert_eq!(shell("umount /mnt/usb/files/card; ls -A /mnt/usb/files/card", &[]), "");
+}
+
+async fn batch_stores_what_it_can_and_leaves_no_part(home: &Home) {
+    ok(home.upload("anna", "batch/single", "single\n", "").await);
+    let top = path_in("anna", "batch");
+    shell(r#"cd "$1"; mkdir /mnt/outside; ln -s /mnt/outside link"#, &[top.to_str().unwrap()]);
+    let batch = batch_of(&[
+        ("batch/deep/down/new", "new\n"),
+        ("batch/twice", "first\n"),
+        ("batch/twice", "second\n"),
+        ("batch/single", "other\n"),
+        ("batch/single/inside", "x\n"),
+        ("batch/link", "x\n"),
+        ("batch/link/escaped", "x\n"),
+    ]);
+    let codes = codes_of(send(&home.anna, Method::PUT, "anna/upload-batch", &batch).await);
+    assert_eq!(codes, [200, 200, 409, 409, 409, 409, 409]);
+    let tree = scan(&top);
+    for (path, line) in [("deep/down/new", "new\n"), ("twice", "first\n"), ("single", "single\n")] {
+        let content = Content::File(line.into(), line.len() as u64);
+        assert_eq!(tree[Path::new(path)], Entry { content, ..tree[Path::new("single")].clone() });
+    }
+    assert_eq!(top.join("twice").metadata().unwrap().mtime(), 1);
+    let unfinished = path_in("anna", "#recycle/.unfinished");
+    assert_eq!(shell(r#"ls -A /mnt/outside; ls -A "$1""#, &[unfinished.to_str().unwrap()]), "");
 }
 
 #[tokio::test(flavor = "multi_thread")]

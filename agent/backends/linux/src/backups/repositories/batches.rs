@@ -75,7 +75,11 @@ impl Batches<'_> {
             return Ok(self.state.report);
         }
         self.limit_bytes()?;
-        self.compare()?;
+        if self.is_selection_missing() {
+            self.state.paths = self.scope.selected_paths().to_vec();
+        } else {
+            self.compare()?;
+        }
         for names in self.outline.links.list_needed(&self.state.linked, (self.scope, self.live)) {
             self.add_linked(&names)?;
         }
@@ -87,6 +91,25 @@ impl Batches<'_> {
             add_unreadable(&mut report, "hard links", problem);
         }
         Ok(report)
+    }
+
+    /// Whether all selected paths can be fetched whole, as after a deletion. That saves one start of restic.
+    fn is_selection_missing(&self) -> bool {
+        let (selected, outline) = (self.scope.selected_paths(), self.outline);
+        let is_missing = |path: &Path| {
+            outline.found.contains(path)
+                && !is_lossy(path)
+                && !outline.links.would_split(path)
+                && self
+                    .live
+                    .join(path)
+                    .symlink_metadata()
+                    .is_err_and(|it| it.kind() == io::ErrorKind::NotFound)
+        };
+        self.rooms.can_move
+            && outline.problem.is_none()
+            && (1..=MAX_BATCH_PATTERNS).contains(&selected.len())
+            && selected.iter().map(Path::new).all(is_missing)
     }
 
     fn compare(&mut self) -> Result<(), Failure> {

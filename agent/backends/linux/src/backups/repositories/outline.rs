@@ -2,7 +2,7 @@
 //!
 //! Only restic's output for ncdu has both the number of links and the device of each file, with one file per line.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
 use hearth_backends::transfers::Selection;
@@ -68,6 +68,8 @@ pub(super) struct Outline {
     /// The files that are known to be sparse.
     pub(super) with_holes: Vec<ListedFile>,
     pub(super) demand: Demand,
+    /// The selected paths that the snapshot has as regular files or directories.
+    pub(super) found: HashSet<PathBuf>,
     /// Why the list ends early.
     pub(super) problem: Option<String>,
 }
@@ -155,10 +157,17 @@ impl Outline {
         let mut call = Call::new(&["ls", "--no-lock", "--json=false", "--ncdu", "--recursive", &source]);
         call.arguments.extend(paths.iter().map(|path| format!("/{path}")));
         let (mut outline, mut parser) = (Self::default(), Parser::default());
+        let selected = HashSet::<&Path>::from_iter(scope.selected_paths().iter().map(Path::new));
         let mut linked = HashMap::<(u64, u64), ListedFile>::new();
         let listed = restic.run(&call.within(READ_TIME), |line| {
             let Line::Text(line) = line else { return Ok(()) };
-            match parser.parse(line).map_err(|error| Failure::Other(error.to_string()))? {
+            let parsed = parser.parse(line).map_err(|error| Failure::Other(error.to_string()))?;
+            if let Some(Parsed::Directory(path, _) | Parsed::File(path, _)) = &parsed
+                && selected.contains(path.as_path())
+            {
+                outline.found.insert(path.clone());
+            }
+            match parsed {
                 Some(Parsed::Header(Header { tags })) => {
                     let tags = tags.unwrap_or_default();
                     outline.sparse = SparseFiles::load(restic, scope.snapshot, &tags)?;

@@ -1,6 +1,7 @@
 //! Creates, writes, renames and removes files.
 
 use std::ffi::CString;
+use std::fs::File;
 use std::num::NonZeroU64;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::os::unix::fs::FileExt as _;
@@ -94,17 +95,55 @@ pub(super) fn finish(
 ) -> Result<(), BackendError> {
     check_upload(upload)?;
     top.check_uncovered(to)?;
-    let (uploads, parent, name) = (staging.open_parent(upload)?, top.open_parent(to)?, to.name());
-    let (file, stat) = open_file(&uploads, upload.name(), OFlags::WRONLY).about(name)?;
-    if stat.st_nlink > 1 {
-        return Err(changed_meanwhile(to));
+    let uploads = staging.open_parent(upload)?;
+    let complete = CompleteUpload::prepare((&uploads, upload), (top.open_parent(to)?, to), modified)?;
+    complete.flush_content()?;
+    complete.rename()?;
+    complete.flush_directory()?;
+    complete.flush_name_in_pool(top)
+}
+
+/// The steps that put an upload into its place, in their order.
+pub(super) struct CompleteUpload<'a> {
+    file: File,
+    from: (&'a OwnedFd, &'a FilePath),
+    parent: OwnedFd,
+    name: &'a str,
+}
+
+impl<'a> CompleteUpload<'a> {
+    /// Sets the file's owner, mode and time.
+    pub(super) fn prepare(
+        (uploads, upload): (&'a OwnedFd, &'a FilePath),
+        (parent, to): (OwnedFd, &'a FilePath),
+        modified: i64,
+    ) -> Result<Self, BackendError> {
+        let name = to.name();
+        let (file, stat) = open_file(uploads, upload.name(), OFlags::WRONLY).about(name)?;
+        if stat.st_nlink > 1 {
+            return Err(changed_meanwhile(to));
+        }
+        inherit(&file, &rustix::fs::fstat(&parent).about(name)?, FileType::RegularFile);
+        set_modified(&file, modified).about(name)?;
+        Ok(Self { file, from: (uploads, upload), parent, name })
     }
-    inherit(&file, &rustix::fs::fstat(&parent).about(name)?, FileType::RegularFile);
-    set_modified(&file, modified).about(name)?;
-    file.sync_all().about(name)?;
-    move_entry((&uploads, upload.name()), (&parent, name))?;
-    // mergerfs doesn't flush directories, but flushing a renamed file also stores its new name.
-    if file_system_type(&top.directory)? == FUSE { file.sync_all().about(name) } else { Ok(()) }
+
+    pub(super) fn flush_content(&self) -> Result<(), BackendError> {
+        self.file.sync_all().about(self.name)
+    }
+
+    pub(super) fn rename(&self) -> Result<(), BackendError> {
+        rename_entry((self.from.0, self.from.1.name()), (&self.parent, self.name))
+    }
+
+    pub(super) fn flush_directory(&self) -> Result<(), BackendError> {
+        rustix::fs::fsync(&self.parent).about(self.name)
+    }
+
+    /// mergerfs doesn't flush directories, but flushing a renamed file also stores its new name.
+    pub(super) fn flush_name_in_pool(&self, top: &Top) -> Result<(), BackendError> {
+        if file_system_type(&top.directory)? == FUSE { self.flush_content() } else { Ok(()) }
+    }
 }
 
 pub(super) fn c_name(path: &FilePath) -> CString {
@@ -116,9 +155,13 @@ pub(super) fn move_entry(
     (from, old): (&OwnedFd, &str),
     (to, new): (&OwnedFd, &str),
 ) -> Result<(), BackendError> {
-    let renamed = rename_new((from, old.as_bytes()), (to, new.as_bytes()));
-    renamed.about(if renamed == Err(Errno::NOENT) { old } else { new })?;
+    rename_entry((from, old), (to, new))?;
     rustix::fs::fsync(to).about(new)
+}
+
+fn rename_entry((from, old): (&OwnedFd, &str), (to, new): (&OwnedFd, &str)) -> Result<(), BackendError> {
+    let renamed = rename_new((from, old.as_bytes()), (to, new.as_bytes()));
+    renamed.about(if renamed == Err(Errno::NOENT) { old } else { new })
 }
 
 /// Fails with `EXIST` if the new name is taken.

@@ -43,6 +43,11 @@ pub(super) enum Purpose {
     Move,
 }
 
+/// Returns a free path among the uploads. What a crash leaves there is removed soon.
+pub(super) fn new_staging_path() -> Result<FilePath, BackendError> {
+    FilePath::uploads().join(&format!("{}{}", *OWN_PREFIX, random_id()?))
+}
+
 /// Whether this name among the uploads is that of a copy whose process has ended.
 pub(super) fn is_interrupted(name: &str) -> bool {
     name.starts_with(STAGING_PREFIX) && !name.starts_with(&*OWN_PREFIX)
@@ -74,7 +79,7 @@ pub(super) fn copy(
     }
     target.spare_bins(ENTRY_BYTES)?;
     let uploads = create_directory(target, &FilePath::uploads())?;
-    let unfinished = FilePath::uploads().join(&format!("{}{}", *OWN_PREFIX, random_id()?))?;
+    let unfinished = new_staging_path()?;
     if purpose == Purpose::Move {
         original.count_links_once(&mut Default::default());
     }

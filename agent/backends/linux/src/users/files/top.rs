@@ -3,7 +3,7 @@
 use std::fs::File;
 use std::io::ErrorKind;
 use std::os::fd::{AsFd, AsRawFd as _, OwnedFd};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use hearth_backends::BackendError;
 use hearth_backends::file_systems::Space;
@@ -75,15 +75,15 @@ impl Top {
 
     /// Refuses a path on which another file system is mounted, since a new file would be hidden underneath that mount.
     pub(super) fn check_uncovered(&self, path: &FilePath) -> Result<(), BackendError> {
+        self.find_covered()?.check(path)
+    }
+
+    /// For [`Top::check_uncovered`] with many paths.
+    pub(super) fn find_covered(&self) -> Result<Covered, BackendError> {
         let table = MountTable::load()?;
-        let covered = table.find(self.directory.path()).map(|mount| table.find_covered(mount));
-        match covered.iter().flatten().find(|covered| Path::new(path.as_str()).starts_with(covered)) {
-            Some(covered) => Err(BackendError::Rejected(format!(
-                "another file system is mounted at {:?}; unmount it, or share it as a separate folder",
-                Path::new("/").join(covered)
-            ))),
-            None => Ok(()),
-        }
+        Ok(Covered(
+            table.find(self.directory.path()).map(|mount| table.find_covered(mount)).unwrap_or_default(),
+        ))
     }
 
     pub(super) fn space(&self) -> Result<Space, BackendError> {
@@ -140,6 +140,21 @@ impl Top {
         let parent =
             path.parent().ok_or_else(|| BackendError::Rejected("name something in the folder".into()))?;
         self.open_directory(&parent)
+    }
+}
+
+/// The directories below a [`Top`] on which other file systems are mounted.
+pub(super) struct Covered(Vec<PathBuf>);
+
+impl Covered {
+    pub(super) fn check(&self, path: &FilePath) -> Result<(), BackendError> {
+        match self.0.iter().find(|covered| Path::new(path.as_str()).starts_with(covered)) {
+            Some(covered) => Err(BackendError::Rejected(format!(
+                "another file system is mounted at {:?}; unmount it, or share it as a separate folder",
+                Path::new("/").join(covered)
+            ))),
+            None => Ok(()),
+        }
     }
 }
 
