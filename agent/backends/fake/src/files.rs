@@ -5,7 +5,6 @@
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
-use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
 use async_trait::async_trait;
 use hearth_backends::file_changes::{NewFile, NewFileResult};

@@ -80,6 +80,12 @@ async fn long_restores_only_the_named_paths() {
         fixture.shell(&format!("cd {PHOTOS}; find . -type f | sort")),
         "./2025/summer/b.jpg\n./odd [1]*/a?\\ b"
     );
+    // Without an absent path, what is missing is fetched without a comparison.
+    let files = format!("cd {PHOTOS}; find . -type f | sort | xargs -d '\\n' cksum");
+    let before = fixture.shell(&files);
+    fixture.shell(&format!("find {PHOTOS} -mindepth 1 -delete"));
+    let report = fixture.complete(restore_photos(&from, &["2025/summer/b.jpg", "odd [1]*"])).await;
+    assert_eq!((report.unreadable, fixture.shell(&files)), (vec![], before));
     assert!(fixture.fail(restore_photos(&from, &["../hearth"])).await.contains("name no directory"));
 }
 
