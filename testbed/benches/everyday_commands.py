@@ -20,6 +20,7 @@ GROWTH_GOALS = {
     "tree app-0": CONSTANT,
     "logs app-0": CONSTANT,
     "history app-0": CONSTANT,
+    "events app-0": CONSTANT,
     "schedule list app-0": CONSTANT,
     "rename app-0 other --dry-run": CONSTANT,
     "diff -f {app}": CONSTANT,

@@ -166,6 +166,7 @@ impl Client {
         let roots = config.root_cert.clone().unwrap_or_default();
         // A command in an app may take no input for long. Requests have their own limit.
         config.write_timeout = None;
+        prefer_fast_key_exchange();
         let http = kube::Client::try_from(kubeconfig::with_local_address(config))
             .map_err(|error| Failure::usage(format!("cannot connect to {address}: {error}")))?;
         Ok(Self { roots, request_timeout: Some(REQUEST_TIMEOUT), ..Self::new(http, address, namespace) })
@@ -507,6 +508,15 @@ pub(super) fn parse_answer<T: DeserializeOwned>(answer: &Value) -> Result<T, Fai
         Failure::new(Exit::Bug, format!("cannot parse the server's response: {error}"))
             .hint("compare the versions with `hearth version`")
     })
+}
+
+/// By default, rustls offers P-384 first, whose key exchange takes several milliseconds on each side of every connection.
+#[expect(deprecated, reason = "the provider with post-quantum key exchange would add AWS-LC beside ring")]
+fn prefer_fast_key_exchange() {
+    let mut provider = rustls::crypto::ring::default_provider();
+    provider.kx_groups.sort_by_key(|group| group.name() != rustls::NamedGroup::X25519);
+    // It fails if a provider was installed before.
+    let _ = provider.install_default();
 }
 
 #[cfg(test)]

@@ -57,9 +57,8 @@ fn readable_event(object: &ApiObject, out: &Output) -> Event {
 
 pub(super) async fn run(args: Events, client: &Client, out: &Output) -> Outcome {
     let kind = find_kind("event")?;
-    let (path, involved) = if args.object.is_empty() {
-        let namespace = (!args.all_namespaces).then(|| client.namespace());
-        (collection(&kind, namespace), None)
+    let (namespace, involved) = if args.object.is_empty() {
+        ((!args.all_namespaces).then(|| client.namespace().to_owned()), None)
     } else {
         let target = parse_one(&args.object, client.namespace())?;
         // The events of a deleted object still exist.
@@ -69,14 +68,23 @@ pub(super) async fn run(args: Events, client: &Client, out: &Output) -> Outcome 
             }
             None => vec![target.clone()],
         };
-        let namespace = target.namespace.as_deref().unwrap_or(CLUSTER_EVENTS_NAMESPACE);
-        (collection(&kind, Some(namespace)), Some(objects))
+        (Some(target.namespace.unwrap_or_else(|| CLUSTER_EVENTS_NAMESPACE.to_owned())), Some(objects))
     };
+    let path = collection(&kind, namespace.as_deref());
     let is_selected = |event: &Event| {
         involved.as_ref().is_none_or(|objects| objects.iter().any(|member| is_about(event, member)))
     };
-    let listing = client.list(&path, JSON).await?;
-    let events = select(&listing, is_selected);
+    let (listing, events) = match (&involved, &namespace) {
+        // A watch has to continue from a single list.
+        (Some(objects), Some(namespace)) if !args.watch => {
+            (Value::Null, list_about(objects, namespace, client).await?)
+        }
+        _ => {
+            let listing = client.list(&path, JSON).await?;
+            let events = select(&listing, is_selected);
+            (listing, events)
+        }
+    };
     if out.is_json() && args.watch {
         out.begin_json_lines();
         events.iter().for_each(|event| out.json_line(&event.json));
@@ -185,6 +193,16 @@ pub(super) async fn list_recent(
 ) -> Result<Vec<ApiObject>, ClientError> {
     let objects: Vec<Target> = tree.objects().into_iter().filter_map(ApiObject::target).collect();
     let namespace = tree.object.metadata.namespace.as_deref().unwrap_or(CLUSTER_EVENTS_NAMESPACE);
+    let mut events = list_about(&objects, namespace, client).await?;
+    Ok(events.split_off(events.len().saturating_sub(limit)))
+}
+
+/// All events of these objects, oldest first.
+async fn list_about(
+    objects: &[Target],
+    namespace: &str,
+    client: &Client,
+) -> Result<Vec<ApiObject>, ClientError> {
     let requests = objects.iter().map(|member| async move {
         let selector =
             format!("involvedObject.kind={},involvedObject.name={}", member.kind.kind, member.name);
@@ -195,7 +213,7 @@ pub(super) async fn list_recent(
     });
     let mut events = Vec::from_iter(try_join_all(requests).await?.into_iter().flatten());
     events.sort_by_cached_key(position_of);
-    Ok(events.split_off(events.len().saturating_sub(limit)))
+    Ok(events)
 }
 
 /// The order in which the server lists events. The version is the time in microseconds, and the name ends with a serial number.

@@ -8,7 +8,7 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use hearth_backends::BackendError;
@@ -110,6 +110,15 @@ pub(crate) async fn run_at<T: Send + 'static>(
     }
 }
 
+/// The mount points that had a local file system within the last second. A transfer asks for each block, and the table of
+/// mounts grows with the number of containers.
+fn recent_local_mounts() -> MutexGuard<'static, BTreeMap<PathBuf, Instant>> {
+    static LOCAL: Mutex<BTreeMap<PathBuf, Instant>> = Mutex::new(BTreeMap::new());
+    let mut mounts = LOCAL.lock().unwrap_or_else(PoisonError::into_inner);
+    mounts.retain(|_, seen_at| seen_at.elapsed() < Duration::from_secs(1));
+    mounts
+}
+
 /// A network mount whose server has just answered.
 pub(crate) struct Remote {
     server: Arc<Server>,
@@ -119,9 +128,16 @@ pub(crate) struct Remote {
 impl Remote {
     /// `None` if the path is on no network mount. Fails like [`check`].
     pub(crate) async fn find(path: PathBuf) -> Result<Option<Self>, BackendError> {
+        if recent_local_mounts().contains_key(&path) {
+            return Ok(None);
+        }
         run_blocking(move || {
             let table = MountTable::load()?;
-            let Some(mount) = table.find(&path).filter(|mount| is_network(mount)) else { return Ok(None) };
+            let Some(mount) = table.find(&path) else { return Ok(None) };
+            if !is_network(mount) {
+                recent_local_mounts().extend((mount.point == path).then(|| (path, Instant::now())));
+                return Ok(None);
+            }
             if ask_mount(mount) != Answer::Given {
                 return Err(no_answer(&path));
             }

@@ -1,6 +1,6 @@
 //! Follows an object that is not ready to its root cause, for the overview and for `hearth why`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::iter::successors;
 use std::sync::Arc;
 
@@ -18,8 +18,8 @@ const MAX_DEPTH: usize = 20;
 #[derive(Default)]
 pub struct Objects {
     by_reference: BTreeMap<ObjectRef, Arc<Object>>,
-    by_uid: BTreeMap<String, Arc<Object>>,
-    by_owner: BTreeMap<String, Vec<Arc<Object>>>,
+    by_uid: HashMap<String, Arc<Object>>,
+    by_owner: HashMap<String, Vec<Arc<Object>>>,
     hidden: BTreeSet<ObjectRef>,
 }
 
