@@ -59,7 +59,7 @@ pub const PROVIDED_VARIABLES: [(&str, &str); 16] = [
     ("HEARTH_PROXY_NETWORK", "the subnet from which the reverse proxy connects, such as 10.89.0.0/16"),
     ("HEARTH_OIDC_ISSUER", "the issuer of the sign-in with OpenID Connect; empty while that is off"),
     ("HEARTH_OIDC_CLIENT_ID", "the app's client ID at that issuer; empty while the sign-in is off"),
-    ("HEARTH_MAIL_HOST", "the home's mail server; like the next five, empty unless the app gets that"),
+    ("HEARTH_MAIL_HOST", "the SMTP server; like the next five, empty unless the app may send email"),
     ("HEARTH_MAIL_PORT", "the port of the mail server"),
     ("HEARTH_MAIL_SECURITY", "how the connection to it is encrypted: starttls, tls or none"),
     ("HEARTH_MAIL_USER", "the account at the mail server; empty if that needs none"),

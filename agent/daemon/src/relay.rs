@@ -63,7 +63,7 @@ pub fn check_unused(data_dir: &Path) -> Result<()> {
         || DataDisks::default().find_missing(data_dir).is_some();
     ensure!(
         !is_home,
-        "this machine is a home or has joined one, so it cannot become a relay; take profile = \"relay\" out of its settings"
+        "this machine is a server or has joined one, so it cannot become a relay; remove profile = \"relay\" from its settings"
     );
     Ok(())
 }
@@ -249,7 +249,7 @@ mod tests {
         let (relay, text) = (Relay::new(folder.path().into()), code().to_string());
         relay.save_code(&text).unwrap();
         assert_eq!(folder.path().join(CODE_FILE).metadata().unwrap().mode() & 0o777, 0o600);
-        for (input, cause) in [(&text[..100], "incomplete"), ("hearth1mfrggzdf", "further machine")] {
+        for (input, cause) in [(&text[..100], "incomplete"), ("hearth1mfrggzdf", "adds a machine")] {
             assert!(relay.save_code(input).unwrap_err().to_string().contains(cause));
         }
         assert!(relay.load_code().unwrap() == Some(code()));

@@ -21,6 +21,6 @@ impl Machines for Backends {
 
 pub fn not_joined(node: &str) -> BackendError {
     BackendError::Unavailable(format!(
-        "the machine {node} has not joined this home; see `hearth machine list`"
+        "the machine {node} has not joined this server; see `hearth machine list`"
     ))
 }

@@ -203,7 +203,7 @@ fn check_endpoint(text: &str) -> Result<(), String> {
         Err(_) if text.contains([':', '/']) => {
             Err("must be only a name or an address, without a port".into())
         }
-        Err(_) if text.ends_with(".local") => Err("is a name that only works at home".into()),
+        Err(_) if text.ends_with(".local") => Err("is a hostname that only works on the LAN".into()),
         Err(_) => check_host_name(text),
     }
 }

@@ -233,7 +233,7 @@ fn check_lost_disks(spec: &RestoreSpec) -> impl Iterator<Item = Problem> {
         let count = |name: &String| spec.lost_disks.iter().filter(|it| it.name == *name).count();
         let message = match [name].into_iter().chain(to).find_map(|name| check_dns_label(name).err()) {
             _ if spec.test || spec.r#as.is_some() || !spec.paths.is_empty() => {
-                "needs a whole home, app or folder, and no copy or test".into()
+                "requires the restore of a whole server, app or folder, and not a copy or a test".into()
             }
             Some(message) => message,
             None if count(name) > 1 => format!("names the disk {name} twice"),

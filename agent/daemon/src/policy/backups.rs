@@ -85,7 +85,7 @@ pub(super) async fn check_transfers(agent: &Agent, request: &TransfersRequest) -
                 .store
                 .by_uid(restore)
                 .filter(|it| it.is::<Restore>() && it.typed().is_ok_and(is_its_restore));
-            agent.approvals.check(&*object.ok_or_else(|| undeclared("restore of the home"))?)
+            agent.approvals.check(&*object.ok_or_else(|| undeclared("full server restore"))?)
         }
         Work::Survey { .. }
         | Work::Repair { .. }

@@ -58,7 +58,7 @@ fn describe(record: &Record, installed: &Version, health: Health) -> String {
     let state = match health {
         Health::Healthy => "is running",
         Health::DockerUnavailable => "is waiting for Docker; install or start it",
-        Health::ServerAway => "is waiting for the server of its home; see `hearth agent status`",
+        Health::ServerAway => "is waiting for the server that it has joined; see `hearth agent status`",
         Health::ServerNotReady => "is not ready; see `hearth doctor` and `docker logs hearth-server`",
         Health::AgentSilent => "does not answer; see `journalctl -u hearth-agent`",
     };

@@ -70,9 +70,9 @@ fn check_list(field: &str, entries: &[String], check: fn(&str) -> Result<(), Str
 fn check_network(text: &str) -> Result<(), String> {
     match parse_network(text) {
         None => Err(format!("{text:?} is not an address or a network; write it as 203.0.113.0/24")),
-        Some(network) if network.prefix_len() < 8 => {
-            Err(format!("{text:?} is too large for a home; to answer everybody, set spec.reach to Everybody"))
-        }
+        Some(network) if network.prefix_len() < 8 => Err(format!(
+            "{text:?} is too large for a LAN; to allow access from the internet, set spec.reach to Everybody"
+        )),
         Some(_) => Ok(()),
     }
 }

@@ -109,9 +109,9 @@ impl FromStr for RelayCode {
 impl fmt::Display for RelayCodeError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Foreign => "this is no code for a relay; `hearth remote relay ADDRESS` at home shows one",
+            Self::Foreign => "this is not a relay code; run `hearth remote relay ADDRESS` on your server to get one",
             Self::MachineToken => {
-                "this is the token for a further machine of a home, but this machine is a relay; `hearth remote relay ADDRESS` at home shows its code"
+                "this token adds a machine to a server, but this machine is a relay; run `hearth remote relay ADDRESS` on your server to get a relay code"
             }
             Self::OtherVersion => "the code is from a newer version of Hearth; upgrade Hearth on this relay",
             Self::Damaged => "the code is incomplete or mistyped; copy all of it again",

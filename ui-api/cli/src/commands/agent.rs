@@ -67,7 +67,7 @@ pub(crate) enum AgentCommand {
     Status,
     /// Make the agent accept a restored or replaced configuration database.
     Adopt,
-    /// Delete resources left over after `adopt`, such as shares. Files are kept.
+    /// Delete resources, such as shares, that only the previous configuration database had. Files are kept.
     Prune {
         /// Show what would be deleted, without changing anything.
         #[arg(long)]

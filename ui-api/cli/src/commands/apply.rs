@@ -34,7 +34,7 @@ const MAX_ATTEMPTS: usize = 10;
 /// All resources are validated first. If any of them is invalid or conflicts with another, nothing is changed.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth apply -f photos.yaml --wait\n  hearth apply -R -f home/ --dry-run\n  cat app.yaml | hearth apply -f -"
+    after_help = "Examples:\n  hearth apply -f photos.yaml --wait\n  hearth apply -R -f manifests/ --dry-run\n  cat app.yaml | hearth apply -f -"
 )]
 pub(super) struct Apply {
     /// File, directory of .yaml and .json files, or - for standard input; can be repeated.

@@ -16,7 +16,7 @@ mod store_file;
 /// for those.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth configuration save /mnt/usb/home.tar\n  sudo hearth configuration restore /mnt/usb/home.tar\n  hearth configuration status\n  hearth configuration accept\n  hearth configuration adopt app/photos\n  hearth configuration rebuild --data-dir /var/lib/hearth"
+    after_help = "Examples:\n  hearth configuration save /mnt/usb/hearth.tar\n  sudo hearth configuration restore /mnt/usb/hearth.tar\n  hearth configuration status\n  hearth configuration accept\n  hearth configuration adopt app/photos\n  hearth configuration rebuild --data-dir /var/lib/hearth"
 )]
 pub(super) struct Configuration {
     #[command(subcommand)]

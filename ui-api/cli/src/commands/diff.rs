@@ -26,7 +26,7 @@ use crate::wait::tree::load_tree;
 /// paused, has an update on hold or an override, or has a manifest that could not be applied.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth diff app/photos\n  hearth diff -f photos.yaml\n  hearth diff -f home/ -o json"
+    after_help = "Examples:\n  hearth diff app/photos\n  hearth diff -f photos.yaml\n  hearth diff -f manifests/ -o json"
 )]
 pub(super) struct Diff {
     /// App name, or any object as KIND/NAME. Its containers, volumes and other dependents are included.

@@ -40,7 +40,7 @@ use layout::{ExportFile, Layout};
 /// field contains a credential.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth export app/photos > photos.yaml\n  hearth export -A --to home/\n  hearth export -A --to homelab/ --layout repository\n  hearth export apps,secrets --with-secrets --to home/ --force\n  hearth export app/photos -o json\n  sudo hearth export app/photos --compose /srv/photos"
+    after_help = "Examples:\n  hearth export app/photos > photos.yaml\n  hearth export -A --to manifests/\n  hearth export -A --to homelab/ --layout repository\n  hearth export apps,secrets --with-secrets --to manifests/ --force\n  hearth export app/photos -o json\n  sudo hearth export app/photos --compose /srv/photos"
 )]
 pub(super) struct Export {
     /// Resources to export: app names, KIND, KIND,KIND, KIND NAME... or KIND/NAME... [default: everything].

@@ -17,7 +17,7 @@ const DEFAULT_NAMESPACE: &str = "household";
 
 /// Validate manifest files without a server, and list all problems.
 #[derive(Debug, Args)]
-#[command(after_help = "Examples:\n  hearth validate -f home/")]
+#[command(after_help = "Examples:\n  hearth validate -f manifests/")]
 pub(super) struct Validate {
     /// File, directory of .yaml and .json files, or - for standard input; can be repeated.
     #[arg(short, long = "filename", required = true, value_name = "FILE")]

@@ -16,7 +16,7 @@ async fn remote_turns_each_network_on_and_off_by_itself() {
     for (line, exit, expected) in [
         ("remote", Exit::NotFound, "is off"),
         ("remote add phone", Exit::Rejected, "an admin must turn it on"),
-        ("remote on --endpoint attic.local", Exit::Rejected, "only works at home"),
+        ("remote on --endpoint attic.local", Exit::Rejected, "only works on the LAN"),
         ("remote on", Exit::Done, "forward UDP port 51820"),
         ("remote on --open-port --port 443", Exit::Done, "port is forwarded"),
         ("remote on --endpoint Family.example.org", Exit::Done, "family.example.org:443"),

@@ -131,7 +131,7 @@ fn select_apps<'a>(
             Some(Ok(record)) if record.is_deleted => {}
             Some(Ok(record)) => match &record.lineage {
                 Some(of) if of != lineage => missing.push(format!(
-                    "App {}: it belongs to another server ({of}); adopt it with `hearth configuration adopt`",
+                    "App {}: it belongs to another server ({of}); recover it with `hearth configuration adopt`",
                     instance.qualified_name()
                 )),
                 // Records of older versions lack the deletion, but a deleted app has no resources.

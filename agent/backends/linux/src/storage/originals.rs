@@ -94,7 +94,7 @@ impl LinuxOriginals {
         let problem = match (places.find_closed(&real)?, home) {
             (Some(closed), _) => format!("overlaps {}, which is never copied", closed.display()),
             (_, Some(home)) => {
-                format!("has hidden files of the home {}, which are never copied", home.display())
+                format!("has hidden files of the home directory {}, which are never copied", home.display())
             }
             (None, None) => return Ok(Ok(real)),
         };

@@ -46,7 +46,7 @@ pub(super) async fn prune(is_dry_run: bool, client: &Client, out: &Output) -> Ou
     pruned.values().filter_map(Target::from_reference).for_each(|target| out.record(&target, "deleted"));
     pruned.values().for_each(|object| out.line(&format!("{object} deleted{remark}")));
     if pruned.is_empty() {
-        out.line("Nothing is left over from `hearth agent adopt`.");
+        out.line("Nothing is left over from a previous configuration database.");
     }
     Ok(Exit::Done)
 }

@@ -31,7 +31,7 @@ const SQLITE_HEADER: &[u8] = b"SQLite format 3\0";
 /// run `hearth configuration accept`.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  sudo hearth configuration restore /mnt/usb/home.tar\n  hearth configuration restore home.tar --data-dir /srv/hearth --yes\n  hearth configuration restore /var/lib/hearth/copies/2026-11-29T12-00-00Z-daily-at-1234.db"
+    after_help = "Examples:\n  sudo hearth configuration restore /mnt/usb/hearth.tar\n  hearth configuration restore hearth.tar --data-dir /srv/hearth --yes\n  hearth configuration restore /var/lib/hearth/copies/2026-11-29T12-00-00Z-daily-at-1234.db"
 )]
 pub(super) struct Restore {
     /// Backup file, or an automatic copy from `hearth configuration list`.
