@@ -59,6 +59,9 @@ pub(super) const MERGE_PATCH: &str = "application/merge-patch+json";
 /// Limit for a response, or for the headers of a stream. Only a very slow disk or Docker needs more than a second.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
+/// Limit for a piece of a file or a batch of files, which crosses a slow connection and is then flushed to a slow disk.
+const UPLOAD_TIMEOUT: Duration = Duration::from_secs(300);
+
 /// Limit until a download begins: the server copies its store first.
 const DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(1800);
 

@@ -55,7 +55,8 @@ impl Client {
         E: Endpoint<Request = Binary, Response: DeserializeOwned>,
     {
         let request = Request::builder().method(method_of::<E>()).uri(endpoint.target());
-        parse_answer(&self.request_json(request.body(Body::from(endpoint.into_body().0))).await?)
+        let client = self.with_minimum_timeout(super::UPLOAD_TIMEOUT);
+        parse_answer(&client.request_json(request.body(Body::from(endpoint.into_body().0))).await?)
     }
 
     /// Opens a text, such as a log.

@@ -127,7 +127,8 @@ impl ApiError {
             401 | 403 => Exit::NotAllowed,
             404 => Exit::NotFound,
             409 => Exit::Conflict,
-            429 | 503 => Exit::Unreachable,
+            // 502 and 504: a reverse proxy got no response from the server.
+            429 | 502..=504 => Exit::Unreachable,
             // 507: the disk is full.
             400..=499 | 507 => Exit::Rejected,
             _ => Exit::Bug,

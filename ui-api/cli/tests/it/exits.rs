@@ -37,6 +37,7 @@ async fn commands_end_with_documented_exit_codes() {
     .await;
     let broken = server.kubeconfig_for(&broken);
     let unreachable = server.kubeconfig_for("http://127.0.0.1:9");
+    let behind_proxy = server.kubeconfig_for(&start_fixed_server("502 Bad Gateway", "").await);
     let forbidden =
         start_fixed_server("403 Forbidden", r#"{"kind":"Status","code":403,"message":"not yours"}"#).await;
     let forbidden = server.kubeconfig_for(&forbidden);
@@ -47,7 +48,7 @@ async fn commands_end_with_documented_exit_codes() {
     let token = server.file("a.token", "hearth_0000");
     let mine = server.folder.path().join("mine.kubeconfig").display().to_string();
     let login = ["login", "127.0.0.1:9", "--token-file", &token];
-    let table: [(Exit, &str, &[&str]); 40] = [
+    let table: [(Exit, &str, &[&str]); 41] = [
         (Exit::Differs, &here, &["diff", "-f", &good]),
         (Exit::Changed, &here, &["apply", "-f", &good, "--dry-run", "--detailed-exitcode"]),
         (Exit::Changed, &here, &["apply", "-f", &good, "--detailed-exitcode"]),
@@ -61,6 +62,7 @@ async fn commands_end_with_documented_exit_codes() {
         (Exit::TimedOut, &here, &shortly),
         (Exit::Unhealthy, &here, &long),
         (Exit::Unreachable, &unreachable, &["get", "volumes"]),
+        (Exit::Unreachable, &behind_proxy, &["get", "volumes"]),
         (Exit::Bug, &broken, &["get", "volumes"]),
         (Exit::Done, &here, &["set", "volume/shelf", "mode=0750", "--dry-run"]),
         (Exit::Usage, &here, &["set", "volume/shelf", "mdoe=0750"]),

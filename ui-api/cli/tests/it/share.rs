@@ -90,4 +90,11 @@ async fn folder_upload_reports_exactly_which_files_arrived() {
     assert_eq!(upload().await, (Exit::Done, [150, 0, 0]));
     std::fs::write(local.join("170"), "changed").unwrap();
     assert_eq!(upload().await, (Exit::Conflict, [149, 1, 0]));
+
+    // The conflict comes later in the same batch, and doesn't hide that the result of the new file is unknown.
+    std::fs::write(local.join("100a"), "new").unwrap();
+    std::fs::write(local.join("101"), "changed").unwrap();
+    server.machine.fail_next(Op::FinishUpload, BackendError::Unavailable("the disk hangs".into()));
+    let (exit, [_, failed, unconfirmed]) = upload().await;
+    assert_eq!((exit, failed > 0, unconfirmed), (Exit::Unreachable, true, 1));
 }

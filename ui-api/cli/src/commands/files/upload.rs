@@ -111,8 +111,8 @@ async fn upload_items(items: &[Item], client: &Client, out: &Output) -> Outcome 
     let (mut uploaded, mut failed, mut unconfirmed) = (Vec::new(), Vec::new(), Vec::new());
     let (exit, sent) = (Cell::new(Exit::Done), Cell::new(0));
     let progress = |bytes: u64| bar.set_bytes(sent.get() + bytes, Some(total));
-    let may_start =
-        || !IS_STOPPING.load(Relaxed) && !matches!(exit.get(), Exit::Unreachable | Exit::NotAllowed);
+    let is_cut_off = || matches!(exit.get(), Exit::Unreachable | Exit::NotAllowed);
+    let may_start = || !IS_STOPPING.load(Relaxed) && !is_cut_off();
     for (group, at_once) in [(batched, BATCHES_AT_ONCE), (small, SMALL_FILES_AT_ONCE), (large, 1)] {
         let requests = batches.split(&group).take_while(|_| may_start());
         let uploads = requests.map(|items| upload_together(items, &batches, client, progress));
@@ -127,7 +127,9 @@ async fn upload_items(items: &[Item], client: &Client, out: &Output) -> Outcome 
                 }
                 Err(failure) if failure.exit == Exit::Interrupted => {}
                 Err(failure) => {
-                    exit.set(failure.exit);
+                    if !is_cut_off() {
+                        exit.set(failure.exit);
+                    }
                     // Without a response, the file may have arrived.
                     let list = if failure.exit == Exit::Unreachable { &mut unconfirmed } else { &mut failed };
                     list.push((target, failure.message));

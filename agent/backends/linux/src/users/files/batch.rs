@@ -26,7 +26,7 @@ pub(super) fn create_files(top: &Top, files: &[NewFile]) -> Result<Vec<NewFileRe
         results.push(result.and_then(|existing| {
             if existing.is_none() {
                 change::write(top, part, 0, &file.content.0)?;
-                let parent = create_directory(top, &file.path.parent().unwrap_or_default())?;
+                let parent = change::open_or_create_folder(top, &file.path.parent().unwrap_or_default())?;
                 let upload = CompleteUpload::prepare((&uploads, part), (parent, &file.path), file.modified)?;
                 written.push((index, upload));
             }

@@ -36,10 +36,16 @@ pub(super) fn set_modified(file: impl AsFd, seconds: i64) -> Result<(), Errno> {
 /// Creates a directory for a user, unless it exists.
 pub(super) fn create_folder(top: &Top, path: &FilePath) -> Result<(), BackendError> {
     top.check_uncovered(path)?;
-    if top.find_directory(path)?.is_none() {
-        top.spare_bins(ENTRY_BYTES * path.names().count() as u64)?;
+    open_or_create_folder(top, path).map(drop)
+}
+
+/// Like [`create_directory`], but refuses to use space for which a recycle bin would be purged.
+pub(super) fn open_or_create_folder(top: &Top, path: &FilePath) -> Result<OwnedFd, BackendError> {
+    if let Some(directory) = top.find_directory(path)? {
+        return Ok(directory);
     }
-    create_directory(top, path).map(drop)
+    top.spare_bins(ENTRY_BYTES * path.names().count() as u64)?;
+    create_directory(top, path)
 }
 
 pub(super) fn create_directory(top: &Top, path: &FilePath) -> Result<OwnedFd, BackendError> {

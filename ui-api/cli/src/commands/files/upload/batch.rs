@@ -16,7 +16,7 @@ use crate::exit::{Exit, Failure};
 const MAX_FILE_BYTES: u64 = 256 << 10;
 /// It leaves room for the list within the server's limit.
 const MAX_CONTENT_BYTES: u64 = 2 << 20;
-/// On a slow disk, a full batch could take longer than the timeout of a request.
+/// On a slow disk, a full batch would keep the uploads of others waiting for too long.
 const FILES_ON_SLOW_DISK: usize = 16;
 
 pub(super) fn accepts(item: &Item) -> bool {
