@@ -1,17 +1,24 @@
 //! The records of releases, for the tests of several crates.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 use tempfile::TempDir;
 
+fn locate(name: &str) -> PathBuf {
+    let folders = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
+    folders.map(|folder| folder.join("testbed/released").join(name)).find(|file| file.exists()).unwrap()
+}
+
+/// This release and all later ones.
+pub(crate) fn since(release: &str) -> Vec<String> {
+    let commits = std::fs::read_to_string(locate("commits.txt")).unwrap();
+    Vec::from_iter(commits[commits.find(release).unwrap()..].lines().map(str::to_owned))
+}
+
 /// What `record` collected from a release. The README beside this file lists it.
 pub(crate) fn unpack(release: &str) -> TempDir {
-    let crate_folder = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let path = format!("testbed/released/{release}.tar.gz");
-    let archive =
-        crate_folder.ancestors().map(|folder| folder.join(&path)).find(|file| file.exists()).unwrap();
-    let folder = TempDir::new().unwrap();
+    let (archive, folder) = (locate(&format!("{release}.tar.gz")), TempDir::new().unwrap());
     #[allow(clippy::disallowed_methods, reason = "it restores owners and attributes")]
     let mut tar = std::process::Command::new("tar");
     tar.args(["--extract", "--xattrs", "--xattrs-include=*", "--file"]).arg(archive).current_dir(&folder);

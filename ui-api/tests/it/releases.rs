@@ -15,17 +15,15 @@ use hearth_engine::{Key, OpenOptions, Store, SystemClock};
 use hearth_kinds::migrations::ObjectFormat;
 use serde_json::{Value, json};
 
-use self::record::{listed, unpack};
+use self::record::{listed, since, unpack};
 
 const HEARTH: &str = env!("CARGO_BIN_EXE_hearth");
-/// Each with the directory of its server.
-const RELEASES: [(&str, &str); 5] = [
-    ("aa934a7", "data"),
-    ("62fcddb", "data/server"),
-    ("80deae0f", "data/server"),
-    ("7b08db05", "data/server"),
-    ("06ecc917", "data/server"),
-];
+/// The releases that stored objects in format 4. Later ones use format 5.
+const FORMAT_4_RELEASES: [&str; 5] = ["aa934a7", "62fcddb", "80deae0f", "7b08db05", "06ecc917"];
+
+fn server_directory(release: &str) -> &'static str {
+    if release == "aa934a7" { "data" } else { "data/server" }
+}
 
 fn run(command: &mut Command) -> String {
     let output = command.output().unwrap();
@@ -48,7 +46,7 @@ fn contains(whole: &Value, part: &Value) -> bool {
     }
 }
 
-async fn assert_whole(record: &Path, data_dir: PathBuf) {
+async fn assert_whole(release: &str, record: &Path, data_dir: PathBuf) {
     let kinds = hearth_kinds::all(&hearth_kinds::Settings::default());
     let options = OpenOptions { data_dir, kinds: kinds.clone(), clock: Arc::new(SystemClock::start()) };
     let store = Store::open(options).await.unwrap();
@@ -57,7 +55,7 @@ async fn assert_whole(record: &Path, data_dir: PathBuf) {
     for mut object in objects {
         let uid = object["metadata"]["uid"].as_str().unwrap();
         let stored = store.by_uid(uid).unwrap_or_else(|| panic!("lost: {object}")).to_value();
-        ObjectFormat::default().migrate(&mut object);
+        ObjectFormat(if FORMAT_4_RELEASES.contains(&release) { 4 } else { 5 }).migrate(&mut object);
         // The store adds defaults.
         for (name, field) in object["spec"].as_object().into_iter().flatten() {
             assert!(contains(&stored["spec"][name], field), "spec.{name} is lost: {stored}");
@@ -73,12 +71,12 @@ async fn assert_whole(record: &Path, data_dir: PathBuf) {
 
 #[tokio::test]
 async fn stores_and_backups_open_whole() {
-    for (release, server) in RELEASES {
-        let record = unpack(release);
-        assert_whole(record.path(), record.path().join(server)).await;
+    for release in since("aa934a7") {
+        let record = unpack(&release);
+        assert_whole(&release, record.path(), record.path().join(server_directory(&release))).await;
         let restore = ["configuration", "restore", "backup.tar", "--data-dir", "restored", "--yes"];
         run(Command::new(HEARTH).args(restore).current_dir(&record));
-        assert_whole(record.path(), record.path().join("restored")).await;
+        assert_whole(&release, record.path(), record.path().join("restored")).await;
     }
 }
 
@@ -103,8 +101,8 @@ async fn objects_and_their_history_are_migrated() {
 
 #[test]
 fn packages_are_valid_and_have_the_same_index() {
-    for release in ["62fcddb", "80deae0f", "7b08db05", "06ecc917"] {
-        let record = unpack(release);
+    for release in since("62fcddb") {
+        let record = unpack(&release);
         let index = run(Command::new(HEARTH).args(["package", "index", "packages"]).current_dir(&record));
         assert_eq!(index, std::fs::read_to_string(record.path().join("index.json")).unwrap());
     }
@@ -119,7 +117,7 @@ fn appliance_keeps_its_layout() {
         Some(Vec::from_iter(text.lines().filter(|line| !line.starts_with('#')).map(str::to_owned)))
     };
     let folders = ["mkosi.repart", "mkosi.extra/usr/lib/repart.d", "mkosi.extra/usr/lib/sysupdate.d"];
-    for record in ["80deae0f", "7b08db05", "06ecc917"].map(unpack) {
+    for record in since("80deae0f").iter().map(|it| unpack(it)) {
         for recorded in std::fs::read_dir(record.path().join("appliance")).unwrap().map(Result::unwrap) {
             let current = folders.iter().find_map(|it| settings(&system.join(it).join(recorded.file_name())));
             assert_eq!(current, settings(&recorded.path()), "{:?}", recorded.file_name());
@@ -183,7 +181,13 @@ impl Drop for Server {
 
 #[test]
 fn git_source_keeps_its_commit_and_overrides() {
-    let record = unpack("06ecc917");
+    for release in since("06ecc917") {
+        assert_git_source_opens(&release);
+    }
+}
+
+fn assert_git_source_opens(release: &str) {
+    let record = unpack(release);
     // Away from the directory of the agent, which would launch this server itself.
     std::fs::rename(record.path().join("data/server"), record.path().join("alone")).unwrap();
     let server = Server::start(record.path().join("alone"));
@@ -202,14 +206,17 @@ fn git_source_keeps_its_commit_and_overrides() {
     let overrides = run(&mut server.hearth(&["overrides"]));
     assert!(["wiki", "ben", "media"].iter().all(|name| overrides.contains(name)), "{overrides}");
     // Changed defaults wait for an admin, also after Git has applied a file without them.
-    assert_eq!(field("app/site", ".spec.permissions.lanUndecided").trim(), "true");
+    let is_migrated = FORMAT_4_RELEASES.contains(&release);
+    assert_eq!(field("app/site", ".spec.permissions").contains("lanUndecided"), is_migrated);
     let updates = run(&mut server.hearth(&["machine", "updates", "-o", "json"]));
-    assert_eq!(serde_json::from_str::<serde_json::Value>(&updates).unwrap()["isSecurityUndecided"], true);
+    assert_eq!(serde_json::from_str::<Value>(&updates).unwrap()["isSecurityUndecided"] == true, is_migrated);
 }
 
 #[test]
 fn share_link_keeps_its_secret_and_password() {
-    ["7b08db05", "06ecc917"].into_iter().for_each(assert_share_link_opens);
+    for release in since("7b08db05") {
+        assert_share_link_opens(&release);
+    }
 }
 
 fn assert_share_link_opens(release: &str) {

@@ -12,14 +12,16 @@ use hearth_engine::SystemClock;
 use hearth_fake::Machine;
 use serde_json::Value;
 
-use self::record::{listed, unpack};
+use self::record::{listed, since, unpack};
 
 #[tokio::test]
 async fn copies_of_objects_open_whole() {
     assert_copies_whole("62fcddb", &[]).await;
     assert_copies_whole("80deae0f", &["disks"]).await;
     assert_copies_whole("7b08db05", &["disks"]).await;
-    assert_copies_whole("06ecc917", &["disks", "gitsources"]).await;
+    for release in since("06ecc917") {
+        assert_copies_whole(&release, &["disks", "gitsources"]).await;
+    }
 }
 
 async fn assert_copies_whole(release: &str, further_kinds: &[&str]) {
@@ -40,9 +42,9 @@ async fn assert_copies_whole(release: &str, further_kinds: &[&str]) {
 /// Otherwise backups would stop and disks stay unmounted, until somebody approves them again.
 #[test]
 fn approvals_of_disks_and_targets_still_hold() {
-    assert_approvals_hold("80deae0f");
-    assert_approvals_hold("7b08db05");
-    assert_approvals_hold("06ecc917");
+    for release in since("80deae0f") {
+        assert_approvals_hold(&release);
+    }
 }
 
 fn assert_approvals_hold(release: &str) {
@@ -51,8 +53,8 @@ fn assert_approvals_hold(release: &str) {
     let mut file: Value = serde_json::from_slice(&text).unwrap();
     let lists = ["approved", "alsoApproved"].map(|list| serde_json::from_value(file[list].take()).unwrap());
     let approved: Vec<Grant> = lists.map(Option::<Vec<Grant>>::unwrap_or_default).concat();
-    let plurals =
-        ["backuptargets", "disks"].into_iter().chain((release == "06ecc917").then_some("gitsources"));
+    let has_git = since("06ecc917").iter().any(|it| it == release);
+    let plurals = ["backuptargets", "disks"].into_iter().chain(has_git.then_some("gitsources"));
     let objects = plurals.flat_map(|it| listed(record.path(), &format!("apis+hearth.dev+v1+{it}")));
     let needed = objects.flat_map(|it| Grant::list(&serde_json::from_value(it).unwrap()));
     // A target adopts its `keep` without an approval.
@@ -63,7 +65,7 @@ fn assert_approvals_hold(release: &str) {
 
 #[test]
 fn joined_machine_stays_a_member() {
-    for record in ["80deae0f", "7b08db05", "06ecc917"].map(unpack) {
+    for record in since("80deae0f").iter().map(|it| unpack(it)) {
         assert_eq!(joined::find_name(&record.path().join("attic")).unwrap().as_deref(), Some("attic"));
     }
 }

@@ -184,8 +184,10 @@ pub(super) fn portable(object: &Object) -> Object {
 mod tests {
     use super::{App, DataClass, Description};
 
+    const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../testbed/released");
+
     fn read_released(release: &str, item: &str) -> Description {
-        let archive = format!("{}/../testbed/released/{release}.tar.gz", env!("CARGO_MANIFEST_DIR"));
+        let archive = format!("{RELEASED}/{release}.tar.gz");
         #[expect(clippy::disallowed_methods, reason = "the record of a release is an archive")]
         let mut tar = std::process::Command::new("tar");
         let output = tar.args(["-xOf", &archive, &format!("./descriptions/{item}")]).output().unwrap();
@@ -194,9 +196,8 @@ mod tests {
 
     #[test]
     fn descriptions_of_earlier_releases_open() {
-        assert_descriptions_open("80deae0f");
-        assert_descriptions_open("7b08db05");
-        assert_descriptions_open("06ecc917");
+        let commits = std::fs::read_to_string(format!("{RELEASED}/commits.txt")).unwrap();
+        commits[commits.find("80deae0f").unwrap()..].lines().for_each(assert_descriptions_open);
     }
 
     fn assert_descriptions_open(release: &str) {
@@ -210,7 +211,7 @@ mod tests {
         let folder = read_released(release, "folder+documents").find::<hearth_kinds::Folder>().unwrap();
         assert_eq!(folder.spec.storage.as_deref(), Some("tank"));
         let home = read_released(release, "home");
-        assert_eq!(home.access.is_some(), release == "06ecc917");
+        assert_eq!(home.access.is_none(), ["80deae0f", "7b08db05"].contains(&release));
         assert!(home.items.contains(&"folder/anna/files".to_owned()));
         assert!(home.find::<hearth_kinds::User>().is_ok() && home.find::<hearth_kinds::Disk>().is_ok());
     }

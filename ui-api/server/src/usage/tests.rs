@@ -83,9 +83,9 @@ fn full_history_is_small_and_survives_a_restart() {
 
 #[test]
 fn history_of_an_earlier_release_opens() {
-    assert_history_opens("80deae0f");
-    assert_history_opens("7b08db05");
-    assert_history_opens("06ecc917");
+    for release in crate::record::since("80deae0f") {
+        assert_history_opens(&release);
+    }
 }
 
 fn assert_history_opens(release: &str) {

@@ -11,7 +11,7 @@ use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{Connection, Executor, SqliteConnection};
 
 use super::record::unpack;
-use super::{RELEASES, assert_whole};
+use super::{FORMAT_4_RELEASES, assert_whole, server_directory};
 
 /// Each has the SQL that interrupts one stage of the migration, and the SQL that removes the interruption. As after a
 /// crash, the stage's transaction is never committed.
@@ -77,7 +77,8 @@ async fn read_objects_and_history(data_dir: &Path) -> (Vec<Value>, Vec<HistoryEn
 
 #[tokio::test]
 async fn stores_open_whole_after_crashes_in_mid_migration() {
-    for (release, server) in RELEASES {
+    for release in FORMAT_4_RELEASES {
+        let server = server_directory(release);
         let (record, uninterrupted) = (unpack(release), unpack(release));
         // The first release had no agent.
         for store in [server].into_iter().chain((release != "aa934a7").then_some("data/agent")) {
@@ -99,7 +100,7 @@ async fn stores_open_whole_after_crashes_in_mid_migration() {
                 serde_json::from_value::<CommonStatus>(status.clone()).unwrap();
             }
         }
-        assert_whole(record.path(), record.path().join(server)).await;
+        assert_whole(release, record.path(), record.path().join(server)).await;
     }
 }
 

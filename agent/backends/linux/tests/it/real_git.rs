@@ -159,11 +159,14 @@ async fn git_passes_its_contract() {
 #[tokio::test]
 #[ignore = "needs the real machine"]
 async fn keys_of_a_release_still_decrypt_its_repository() {
-    let (fixture, record) = (Fixture::with_sops(), crate::record::unpack("06ecc917"));
-    fixture.shell(&format!("mkdir agent; cp -p {}/data/agent/git-keys.txt agent", record.path().display()));
-    let encrypted = std::fs::read_to_string(record.path().join("secret.sops.yaml")).unwrap();
-    let decrypted = fixture.backend.decrypt(&encrypted, SopsFormat::Yaml).await.unwrap().unwrap();
-    assert!(decrypted.contains("from-git"), "{decrypted}");
+    for release in crate::record::since("06ecc917") {
+        let (fixture, record) = (Fixture::with_sops(), crate::record::unpack(&release));
+        fixture
+            .shell(&format!("mkdir agent; cp -p {}/data/agent/git-keys.txt agent", record.path().display()));
+        let encrypted = std::fs::read_to_string(record.path().join("secret.sops.yaml")).unwrap();
+        let decrypted = fixture.backend.decrypt(&encrypted, SopsFormat::Yaml).await.unwrap().unwrap();
+        assert!(decrypted.contains("from-git"), "{decrypted}");
+    }
 }
 
 #[tokio::test]

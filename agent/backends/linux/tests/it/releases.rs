@@ -123,9 +123,9 @@ async fn releases_keep_their_contract() {
 #[cfg(target_arch = "x86_64")]
 #[tokio::test]
 async fn record_and_manifest_of_an_earlier_release_open() {
-    assert_record_and_manifest_open("80deae0f").await;
-    assert_record_and_manifest_open("7b08db05").await;
-    assert_record_and_manifest_open("06ecc917").await;
+    for release in crate::record::since("80deae0f") {
+        assert_record_and_manifest_open(&release).await;
+    }
 }
 
 #[cfg(target_arch = "x86_64")]

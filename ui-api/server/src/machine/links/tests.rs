@@ -224,9 +224,9 @@ async fn machine_reports_neither_on_others_nor_on_its_link() {
 
 #[tokio::test]
 async fn keys_of_an_earlier_release_still_link() {
-    assert_keys_link("80deae0f").await;
-    assert_keys_link("7b08db05").await;
-    assert_keys_link("06ecc917").await;
+    for release in crate::record::since("80deae0f") {
+        assert_keys_link(&release).await;
+    }
 }
 
 async fn assert_keys_link(release: &str) {

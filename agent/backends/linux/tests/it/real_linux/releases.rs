@@ -7,7 +7,7 @@ use hearth_contracts::volumes::snapshots::{finish, request};
 use hearth_linux::LinuxVolumes;
 
 use crate::private_host;
-use crate::record::{listed, unpack};
+use crate::record::{listed, since, unpack};
 
 #[tokio::test]
 #[ignore = "needs the real machine"]
@@ -15,8 +15,8 @@ async fn data_directories_keep_their_markers() {
     if !private_host::enter(&[]) {
         return;
     }
-    for release in ["aa934a7", "62fcddb", "80deae0f", "7b08db05", "06ecc917"] {
-        let record = unpack(release);
+    for release in since("aa934a7") {
+        let record = unpack(&release);
         let volumes = LinuxVolumes::new(record.path().join("data/instances")).unwrap();
         let found: Vec<ListedDataDir> = Volumes::list(&volumes).await.unwrap();
         let recorded = listed(record.path(), "apis+hearth.dev+v1+volumes");
@@ -35,8 +35,8 @@ async fn snapshot_is_restored() {
         return;
     }
     // The first is compressed, and the others are plain copies.
-    for release in ["62fcddb", "80deae0f", "7b08db05", "06ecc917"] {
-        restore_snapshot(release).await;
+    for release in since("62fcddb") {
+        restore_snapshot(&release).await;
     }
 }
 
