@@ -63,7 +63,8 @@ finish_checks() {
 }
 
 check_format() { cargo fmt --all --check && cargo fmt --check --manifest-path "$TESTBED/fuzz/Cargo.toml"; }
-check_lints() { nice -n 19 cargo clippy --quiet --locked --workspace --all-targets -- -D warnings; }
+# At the lowest priority, Clippy would still be running long after the last test, often on one core.
+check_lints() { nice -n 8 cargo clippy --quiet --locked --workspace --all-targets -- -D warnings; }
 check_docs() { RUSTDOCFLAGS="-D warnings" nice -n 19 cargo doc --quiet --locked --workspace --no-deps; }
 check_spelling() { typos --config .typos.toml; }
 check_parts() { python3 -B -m unittest discover --start-directory "$TESTBED/runner"; }
