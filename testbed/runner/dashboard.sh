@@ -28,7 +28,10 @@ run_browser_tests() {
     box) options+=(--grep=@box) ;;
     long) options+=("--output=$RUN_DIR/results/$PART") ;;
     esac
-    HEARTH_TEST_BINARY=$TARGET_DIR/debug/hearth PLAYWRIGHT_JUNIT_OUTPUT_FILE=$BROWSER_REPORT \
+    # Symbols are almost half of the file, which a box copies and hashes several times for each installation.
+    mkdir -p "$RUN_DIR/stripped"
+    strip -o "$RUN_DIR/stripped/hearth" "$TARGET_DIR/debug/hearth"
+    HEARTH_TEST_BINARY=$RUN_DIR/stripped/hearth PLAYWRIGHT_JUNIT_OUTPUT_FILE=$BROWSER_REPORT \
         npm --prefix "$DASHBOARD" run --silent e2e -- "${options[@]}" && return
     # The summary counts failed tests, but not a failure of the runner itself.
     grep -qsE '<(failure|error)' "$BROWSER_REPORT" || FAILED=$((FAILED + 1))

@@ -88,7 +88,8 @@ fn expect_working(simulation: &Running) {
 }
 
 #[test]
-fn ten_apps_restarts_and_a_second_domain_need_one_order() {
+#[ignore = "long"]
+fn long_ten_apps_restarts_and_a_second_domain_need_one_order() {
     let mut simulation = with_domain(71, |_| ());
     let environment = json!({ "URL": "${HEARTH_APP_URL}", "ALSO": "${HEARTH_APP_HOST_NAMES}" });
     for number in 0..10 {

@@ -124,7 +124,8 @@ fn build_that_the_registry_has_deleted_is_skipped() {
 }
 
 #[test]
-fn shared_database_server_waits_for_the_minimum_age() {
+#[ignore = "long"]
+fn long_shared_database_server_waits_for_the_minimum_age() {
     let notes = crate::shared_databases::user("notes", "PostgreSQL", 17);
     let image = ManagedEngine::PostgreSQL.image(17);
     let (mut simulation, builds) = publish_three_builds(&notes, &image);

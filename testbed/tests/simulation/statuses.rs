@@ -67,12 +67,14 @@ fn run_random(seed: u64) {
 }
 
 #[test]
-fn statuses_are_true_after_pauses_and_rollbacks() {
+#[ignore = "long"]
+fn long_statuses_are_true_after_pauses_and_rollbacks() {
     run(0, &script::known_combinations());
 }
 
 #[test]
-fn statuses_are_true_after_overlapping_operations() {
+#[ignore = "long"]
+fn long_statuses_are_true_after_overlapping_operations() {
     run(18, &script::known_overlaps());
 }
 

@@ -41,7 +41,8 @@ fn run(seed: u64, scenario: &Scenario, episodes: &[(Episode, u64)]) {
 }
 
 #[test]
-fn jobs_catch_up_after_a_night_off_and_a_wrong_date() {
+#[ignore = "long"]
+fn long_jobs_catch_up_after_a_night_off_and_a_wrong_date() {
     let scenario = Scenario::load();
     run(1, &scenario, &scenario.parse_episodes(&scenario.short_run));
 }

@@ -1,7 +1,7 @@
 /** The dashboard as a household reaches it: at `http://hearth.local`, through Caddy, with apps on Docker. */
 import { readdirSync } from 'node:fs';
 import type { Page } from '@playwright/test';
-import { expect, heading, newDevice, test as shared, signIn, tile } from './browser';
+import { expect, heading, newDevice, test as shared, tile } from './browser';
 import { docker, HAS_REAL_MACHINE, type RealMachine, WEB_IMAGE, withRealMachine } from './real-machine';
 import { defined, fixTitle, t } from './texts';
 
@@ -9,7 +9,8 @@ const test = shared.extend<object, { machine: RealMachine }>({
   // biome-ignore lint/correctness/noEmptyPattern: Playwright reads the dependencies from this pattern
   machine: [({}, use) => withRealMachine(use), { scope: 'worker' }],
   page: async ({ browser, machine }, use) => {
-    const page = await signIn(browser, machine.server, `http://hearth.local:${machine.httpPort}`);
+    const page = await (await newDevice(browser, `http://hearth.local:${machine.httpPort}`)).newPage();
+    await openLink(page, machine);
     await use(page);
     await page.context().close();
   },
@@ -32,6 +33,13 @@ x-casaos:
   port_map: "8123"
   title: { en_us: Diary }
 `;
+
+/** Signs in. The server's start or an earlier test may still cause a reload of the proxy, which drops new connections. */
+const openLink = (page: Page, { server }: RealMachine, origin = '') =>
+  expect(async () => {
+    await page.goto(origin + (await server.signInLink()));
+    await expect(page.getByRole('navigation', { name: t.shell.navigation })).toBeVisible();
+  }).toPass({ timeout: 90_000 });
 
 /** Loads the address until it shows the text. */
 async function expectToServe(tab: Page, url: string, text: string): Promise<void> {
@@ -96,11 +104,11 @@ test('install, break, explain, repair, update, put back, remove', REAL, async ({
 });
 
 test('it answers by name, by address and over https, but not to other names', REAL, async ({ page, machine }) => {
-  const { server, httpPort, httpsPort } = machine;
+  const { httpPort, httpsPort } = machine;
   expect(await page.evaluate(() => isSecureContext)).toBe(false);
   for (const origin of [`https://hearth.local:${httpsPort}`, `http://127.0.0.1:${httpPort}`]) {
     await expectToServe(page, `${origin}/healthz`, 'ok');
-    await page.goto(origin + (await server.signInLink()));
+    await openLink(page, machine, origin);
     await expect(page.getByRole('link', { name: t.home.addApp })).toBeVisible();
   }
   await expectToServe(page, `http://unknown.local:${httpPort}`, 'Nothing here');

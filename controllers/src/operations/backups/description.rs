@@ -184,10 +184,8 @@ pub(super) fn portable(object: &Object) -> Object {
 mod tests {
     use super::{App, DataClass, Description};
 
-    const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../testbed/released");
-
     fn read_released(release: &str, item: &str) -> Description {
-        let archive = format!("{RELEASED}/{release}.tar.gz");
+        let archive = format!("{}/../testbed/released/{release}.tar.gz", env!("CARGO_MANIFEST_DIR"));
         #[expect(clippy::disallowed_methods, reason = "the record of a release is an archive")]
         let mut tar = std::process::Command::new("tar");
         let output = tar.args(["-xOf", &archive, &format!("./descriptions/{item}")]).output().unwrap();
@@ -196,7 +194,7 @@ mod tests {
 
     #[test]
     fn descriptions_of_earlier_releases_open() {
-        let commits = std::fs::read_to_string(format!("{RELEASED}/commits.txt")).unwrap();
+        let commits = include_str!("../../../../testbed/released/commits.txt");
         commits[commits.find("80deae0f").unwrap()..].lines().for_each(assert_descriptions_open);
     }
 

@@ -11,8 +11,8 @@ fn long_fake_services_start_in_order_and_job_runs_once() {
 }
 
 #[test]
-#[ignore = "needs the real machine"]
-fn real_services_start_in_order_and_job_runs_once() {
+#[ignore = "long, and needs the real machine"]
+fn long_real_services_start_in_order_and_job_runs_once() {
     on_real(services_start_in_order_and_job_runs_once);
 }
 

@@ -30,8 +30,8 @@ $hearth stop diary --wait
 
 #[test]
 #[expect(clippy::disallowed_methods, reason = "the clients run as processes, with their own terminal")]
-#[ignore = "needs the real machine"]
-fn real_clients_pass_on_input_size_and_exit_code() {
+#[ignore = "long, and needs the real machine"]
+fn long_real_clients_pass_on_input_size_and_exit_code() {
     on_real(async |server| {
         let web = json!({ "image": server.machine.image("web:1").await, "expose": ["8080"], "volumes": ["./data:/data"], "stop_grace_period": "1s" });
         let mut diary = web_app(server, "diary").await;

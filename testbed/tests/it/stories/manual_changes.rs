@@ -243,8 +243,8 @@ fn long_fake_container_recreated_with_changes_is_replaced() {
 }
 
 #[test]
-#[ignore = "needs the real machine"]
-fn real_container_recreated_with_changes_is_replaced() {
+#[ignore = "long, and needs the real machine"]
+fn long_real_container_recreated_with_changes_is_replaced() {
     on_real(container_recreated_with_changes_is_replaced);
 }
 

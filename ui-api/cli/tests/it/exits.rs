@@ -30,17 +30,13 @@ async fn commands_end_with_documented_exit_codes() {
     let server = TestServer::start().await;
     let (good, bad) =
         (server.file("good.yaml", SHELF), server.file("bad.yaml", &SHELF.replace("path:", "paht:")));
-    let broken = start_fixed_server(
-        "500 Internal Server Error",
-        r#"{"kind":"Status","code":500,"message":"it broke"}"#,
-    )
-    .await;
-    let broken = server.kubeconfig_for(&broken);
+    let responding = async |status, body| server.kubeconfig_for(&start_fixed_server(status, body).await);
+    let broken =
+        responding("500 Internal Server Error", r#"{"kind":"Status","code":500,"message":"it broke"}"#).await;
     let unreachable = server.kubeconfig_for("http://127.0.0.1:9");
-    let behind_proxy = server.kubeconfig_for(&start_fixed_server("502 Bad Gateway", "").await);
+    let behind_proxy = responding("502 Bad Gateway", "").await;
     let forbidden =
-        start_fixed_server("403 Forbidden", r#"{"kind":"Status","code":403,"message":"not yours"}"#).await;
-    let forbidden = server.kubeconfig_for(&forbidden);
+        responding("403 Forbidden", r#"{"kind":"Status","code":403,"message":"not yours"}"#).await;
     let here = server.kubeconfig().to_owned();
     let waiting = |most| ["wait", "volume/shelf", "--for", "ready", "--timeout", most];
     let (shortly, long) = (waiting("1s"), waiting("40s"));
