@@ -14,8 +14,8 @@ fn long_fake_crash_loop_is_reported_with_last_log_lines() {
 }
 
 #[test]
-#[ignore = "long, and needs the real machine"]
-fn long_real_crash_loop_is_reported_with_last_log_lines() {
+#[ignore = "needs the real machine"]
+fn real_crash_loop_is_reported_with_last_log_lines() {
     on_real(crash_loop_is_reported_with_last_log_lines);
 }
 

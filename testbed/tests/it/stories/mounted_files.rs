@@ -15,8 +15,8 @@ fn long_fake_changed_configs_and_secrets_recreate_containers() {
 }
 
 #[test]
-#[ignore = "long, and needs the real machine"]
-fn long_real_changed_configs_and_secrets_recreate_containers() {
+#[ignore = "needs the real machine"]
+fn real_changed_configs_and_secrets_recreate_containers() {
     on_real(changed_configs_and_secrets_recreate_containers);
 }
 

@@ -72,8 +72,8 @@ fn mail_subjects(mailbox: &Path) -> Vec<String> {
 }
 
 #[test]
-#[ignore = "long, and needs the real machine"]
-fn long_real_failed_backup_reaches_ntfy_and_mail_once() {
+#[ignore = "needs the real machine"]
+fn real_failed_backup_reaches_ntfy_and_mail_once() {
     on_real(async |server| {
         let folder = tempfile::tempdir().unwrap();
         let (mailbox, repository) = (folder.path().join("mail"), folder.path().join("backups"));
