@@ -29,8 +29,10 @@ run_browser_tests() {
     long) options+=("--output=$RUN_DIR/results/$PART") ;;
     esac
     # Symbols are almost half of the file, which a box copies and hashes several times for each installation.
+    # `--box` builds no executable if it is given a package.
     mkdir -p "$RUN_DIR/stripped"
-    strip -o "$RUN_DIR/stripped/hearth" "$TARGET_DIR/debug/hearth"
+    rm -f "$RUN_DIR/stripped/hearth"
+    [ ! -e "$TARGET_DIR/debug/hearth" ] || strip -o "$RUN_DIR/stripped/hearth" "$TARGET_DIR/debug/hearth"
     HEARTH_TEST_BINARY=$RUN_DIR/stripped/hearth PLAYWRIGHT_JUNIT_OUTPUT_FILE=$BROWSER_REPORT \
         npm --prefix "$DASHBOARD" run --silent e2e -- "${options[@]}" && return
     # The summary counts failed tests, but not a failure of the runner itself.
