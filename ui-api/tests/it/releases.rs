@@ -60,6 +60,13 @@ async fn assert_whole(release: &str, record: &Path, data_dir: PathBuf) {
         for (name, field) in object["spec"].as_object().into_iter().flatten() {
             assert!(contains(&stored["spec"][name], field), "spec.{name} is lost: {stored}");
         }
+        for name in ["labels", "annotations"] {
+            let recorded = &object["metadata"][name];
+            assert!(
+                recorded.is_null() || contains(&stored["metadata"][name], recorded),
+                "{recorded} is lost: {stored}"
+            );
+        }
         let kind = kinds.iter().find(|kind| stored["kind"] == kind.kind).unwrap();
         assert_eq!(stored["metadata"]["generation"], object["metadata"]["generation"], "{stored}");
         assert_eq!(kind.validate_fully(&stored), [], "cannot be changed any more: {stored}");

@@ -1,13 +1,15 @@
 //! The agent's store and state as an earlier release wrote them.
 
 #[path = "../../../../testbed/released/unpack.rs"]
-mod record;
+pub(crate) mod record;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use hearth_agent::{Agent, Config, joined};
 use hearth_agent_client::approvals::{Grant, Privilege};
 use hearth_backends::Backends;
+use hearth_controllers::apps::app::{RECORD, Record, schedule_log};
 use hearth_engine::SystemClock;
 use hearth_fake::Machine;
 use serde_json::Value;
@@ -67,5 +69,40 @@ fn assert_approvals_hold(release: &str) {
 fn joined_machine_stays_a_member() {
     for record in since("80deae0f").iter().map(|it| unpack(it)) {
         assert_eq!(joined::find_name(&record.path().join("attic")).unwrap().as_deref(), Some("attic"));
+    }
+}
+
+/// Returns the recovery record of each app, and the log of its scheduled command `copy`, by the app's name.
+fn read_app_records(release: &str) -> BTreeMap<String, (Record, Option<String>)> {
+    let release = unpack(release);
+    let read = |instance: std::fs::DirEntry| {
+        let files = std::fs::read_dir(instance.path().join("files/.hearth")).ok()?.map(Result::unwrap);
+        let files = files.filter(|it| it.path().is_file());
+        let files =
+            BTreeMap::from_iter(files.map(|it| {
+                (format!(".hearth/{}", it.file_name().display()), std::fs::read(it.path()).unwrap())
+            }));
+        let record = Record::parse(&files[RECORD]).unwrap();
+        Some((record.app.name().to_owned(), (record, schedule_log(&files, "copy").unwrap())))
+    };
+    std::fs::read_dir(release.path().join("data/instances"))
+        .unwrap()
+        .map(Result::unwrap)
+        .filter_map(read)
+        .collect()
+}
+
+/// An app with an unreadable journal cannot be reconciled, and one without its record cannot be recovered.
+#[test]
+fn records_and_journals_of_apps_open() {
+    let has_schedule = since("6feb8e34");
+    for release in since("aa934a7") {
+        let apps = read_app_records(&release);
+        assert!(!apps["ledger"].0.is_deleted, "{release}");
+        if has_schedule.contains(&release) {
+            let (pantry, log) = &apps["pantry"];
+            assert_eq!(pantry.app.to_value()["metadata"]["annotations"]["hearth.dev/former-name"], "larder");
+            assert!(log.as_ref().unwrap().contains("copied") && apps["scratch"].0.is_deleted);
+        }
     }
 }

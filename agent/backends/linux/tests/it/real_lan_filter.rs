@@ -14,7 +14,7 @@ use hearth_kinds::network::LanException;
 use hearth_kinds::permissions::{HostPort, Protocol};
 use hearth_linux::{LinuxLanFilter, LinuxPerimeter};
 
-use crate::private_host;
+use crate::{private_host, record};
 
 const SAVED: &str = "/etc/hearth/firewall";
 const LOAD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../package/load-firewall");
@@ -143,5 +143,25 @@ async fn long_real_linux_blocks_only_the_lan_with_nft() {
 async fn long_real_linux_blocks_only_the_lan_with_legacy() {
     if private_host::enter(&["--network"]) {
         blocks_only_the_lan("legacy").await;
+    }
+}
+
+/// The rules load at boot, and the agent can repair them before the server has started.
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn blocks_of_an_earlier_release_are_loaded() {
+    if !private_host::enter(&["--network"]) {
+        return;
+    }
+    for record in record::since("6feb8e34").iter().map(|it| record::unpack(it)) {
+        let saved = record.path().join("firewall");
+        play(&format!("{UNLOAD} {SAVED}; mkdir -p {SAVED}; cp {}/* {SAVED}; {LOAD}", saved.display()));
+        let (rules, filter) = (play("iptables-save"), new_filter());
+        let blocks = filter.list_blocks().await.unwrap();
+        let ledger = blocks.iter().find(|it| it.block.network.contains("ledger")).unwrap();
+        assert!(rules.contains(&format!("br-{}", &ledger.block.network_id[..12])), "{rules}");
+        assert!(!blocks.iter().any(|it| it.block.network.contains("pantry")), "it may use the LAN");
+        filter.repair_blocks().await.unwrap();
+        assert!(filter.list_blocks().await.unwrap().iter().all(|it| it.is_in_effect));
     }
 }

@@ -22,6 +22,7 @@ use serde_json::json;
 use tempfile::TempDir;
 
 use super::{MARKER, Served, serve_with};
+use crate::releases::record;
 
 /// Every container has the same layer. Its ID says whose it is, and only `new` has never run.
 struct Engine {
@@ -167,4 +168,24 @@ async fn restores_only_into_data_directories_of_the_app() {
     assert!(remote.list_saved_layers("wiki").await.unwrap()[0].is_set_aside);
     let uploaded = String::from_utf8_lossy(&engine.uploads.lock().unwrap()).into_owned();
     assert!(uploaded.contains("notes/a") && !uploaded.contains("photo"));
+}
+
+#[tokio::test]
+async fn files_that_an_earlier_release_saved_are_restored() {
+    for record in record::since("6feb8e34").iter().map(|it| record::unpack(it)) {
+        let (Served { remote, .. }, _, volumes) = serve_layers(record.path()).await;
+        let data_dir = DataDir { instance: "wiki".into(), path: "uploads".into() };
+        volumes.create(&data_dir, MARKER, None, None, None).await.unwrap();
+        let instances = fs::read_dir(record.path().join("data/instances")).unwrap();
+        let saved =
+            instances.map(|it| it.unwrap().path().join("outside/db")).find(|it| it.join("pending").exists());
+        let wiki = record.path().join("instances/wiki");
+        fs::create_dir(wiki.join("outside")).unwrap();
+        fs::rename(saved.unwrap(), wiki.join("outside/web")).unwrap();
+
+        let request = restore("new", ("/uploads", "uploads"));
+        complete(|| remote.restore_layer(&request)).await.unwrap();
+        assert_eq!(fs::read_to_string(wiki.join("data/uploads/photo")).unwrap(), "kept\n");
+        assert_eq!(remote.list_saved_layers("wiki").await.unwrap(), []);
+    }
 }

@@ -127,3 +127,22 @@ pub(super) fn permission_keys(permissions: &Permissions) -> BTreeSet<String> {
         .chain(mail.then(|| "mail".to_owned()))
         .collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{App, Origin, hash_lines, spec_hash};
+    use crate::record::{listed, since, unpack};
+
+    /// With other hashes, an update would take the package's Compose file for an edited one.
+    #[test]
+    fn origin_of_an_earlier_release_matches_its_app() {
+        for record in since("6feb8e34").iter().map(|it| unpack(it)) {
+            let mut apps = listed(record.path(), "apis+hearth.dev+v1+apps").into_iter();
+            let app: App =
+                serde_json::from_value(apps.find(|it| it["metadata"]["name"] == "ntfy").unwrap()).unwrap();
+            let origin = Origin::of(&app).unwrap();
+            assert_eq!(origin.compose_hash, spec_hash(&app.spec.compose));
+            assert_eq!(origin.compose_lines.unwrap(), hash_lines(&app.spec.compose.unwrap()));
+        }
+    }
+}

@@ -155,3 +155,25 @@ impl RecordFile {
         tokio::task::spawn_blocking(write).await.map_err(internal)?
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use hearth_meta::Timestamp;
+
+    use super::RecordFile;
+    use crate::record::{listed, since, unpack};
+
+    #[test]
+    fn credentials_of_an_earlier_release_open() {
+        for release in since("6feb8e34").iter().map(|it| unpack(it)) {
+            let users = listed(release.path(), "apis+hearth.dev+v1+users");
+            let carla = users.iter().find(|user| user["metadata"]["name"] == "carla").unwrap();
+            let records = RecordFile::new(&release.path().join("data/server")).read().unwrap();
+            let record = &records.people[carla["metadata"]["uid"].as_str().unwrap()];
+            assert!(records.is_set_up && record.recovery_code.is_some() && record.password_changes == 1);
+            assert!(record.invite.as_ref().unwrap().resets_second_factor);
+            let (totp, time) = (record.second_factor.as_ref().unwrap(), Timestamp::from_second(59).unwrap());
+            assert_eq!(totp.find_period("287082", time), Some(1));
+        }
+    }
+}

@@ -1,5 +1,8 @@
 //! The disks of an earlier release: one with a moved folder and app, and one with backups, which real restic reads.
 
+use std::fs::File;
+use std::os::fd::AsFd as _;
+use std::os::unix::fs::MetadataExt as _;
 use std::sync::Arc;
 
 use hearth_backends::disks::{DiskRef, DiskSource, DiskState, NetworkShare, NetworkSource};
@@ -14,6 +17,7 @@ use hearth_contracts::backups::complete;
 use hearth_contracts::disks::{inspect, mount};
 use hearth_linux::{LinuxBackups, LinuxFolders, LinuxVolumes};
 use hearth_meta::{Time, Timestamp};
+use hearth_trees::mark;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -56,8 +60,8 @@ async fn upgraded_machine(release: &str) -> Option<(Fixture, TempDir)> {
     Some((fixture, record))
 }
 
-fn documents() -> FolderRef {
-    FolderRef { namespace: "household".into(), name: "documents".into(), path: None }
+fn folder(name: &str) -> FolderRef {
+    FolderRef { namespace: "household".into(), name: name.into(), path: None }
 }
 
 /// A data directory of an app, with its marker.
@@ -87,10 +91,16 @@ async fn moved_data_of_06ecc917_is_found() {
     assert_moved_folder_and_app_are_found("06ecc917").await;
 }
 
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn moved_data_of_6feb8e34_is_found() {
+    assert_moved_folder_and_app_are_found("6feb8e34").await;
+}
+
 async fn assert_moved_folder_and_app_are_found(release: &str) {
     let Some((fixture, record)) = upgraded_machine(release).await else { return };
-    let folder = fixture.backends.folders.inspect(&documents(), &[].into()).await.unwrap();
-    assert_eq!(shell(&format!("cat {}/letter.txt", folder.path)), "third");
+    let documents = fixture.backends.folders.inspect(&folder("documents"), &[].into()).await.unwrap();
+    assert_eq!(shell(&format!("cat {}/letter.txt", documents.path)), "third");
     let (library, marker) = find_data(&fixture.backends, &record, "album", "library").await;
     assert_eq!(marker, Some(text(&find(&record, "volumes", "album-library")["metadata"]["uid"])));
     assert_eq!(shell(&format!("cat {library}/beach.jpg")), "beach");
@@ -116,10 +126,10 @@ async fn open_target(fixture: &Fixture, record: &TempDir) -> (Arc<LinuxBackups>,
     (backups, target, saved)
 }
 
-fn restore_documents(target: &Target, item: &SavedItem) -> Work {
+fn restore_folder(name: &str, target: &Target, item: &SavedItem) -> Work {
     Work::RestoreFiles {
         from: Saved { target: target.clone(), snapshot: item.snapshot.clone() },
-        into: Destination::Folder(documents()),
+        into: Destination::Folder(folder(name)),
         selection: Selection::All,
         keep_changed_as: None,
     }
@@ -143,6 +153,12 @@ async fn backups_of_06ecc917_are_restored() {
     assert_backups_are_listed_and_restored("06ecc917").await;
 }
 
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn backups_of_6feb8e34_are_restored() {
+    assert_backups_are_listed_and_restored("6feb8e34").await;
+}
+
 async fn assert_backups_are_listed_and_restored(release: &str) {
     let Some((fixture, record)) = upgraded_machine(release).await else { return };
     let (backups, target, saved) = open_target(&fixture, &record).await;
@@ -161,8 +177,27 @@ async fn assert_backups_are_listed_and_restored(release: &str) {
     let is_recorded = contents.newest.iter().any(|it| it.snapshot == versions[3].snapshot);
     assert_eq!((is_recorded, contents.vanished), (release != "80deae0f", None));
     assert_eq!(Vec::from_iter(versions.iter().map(|it| it.is_good())), [true, true, false, true]);
-    complete(&*backups, &restore_documents(&target, versions[1])).await;
+    complete(&*backups, &restore_folder("documents", &target, versions[1])).await;
     assert_eq!(shell(&format!("cd {DOCUMENTS}; cat letter.txt thesis.txt")), "second\nthesis");
+}
+
+/// Without its mark, the restored file would lose its share link.
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn marks_and_holes_of_6feb8e34_are_restored() {
+    let Some((fixture, record)) = upgraded_machine("6feb8e34").await else { return };
+    let (backups, target, saved) = open_target(&fixture, &record).await;
+    let photos = fixture.path("data/folders/household/photos");
+    shell(&format!("cd {}; rm sunset.txt sparse.img", photos.display()));
+    let item = saved.iter().rfind(|it| it.label.item == "folder/photos").unwrap();
+    assert!(item.bytes < 100 << 10, "holes take no space: {}", item.bytes);
+    complete(&*backups, &restore_folder("photos", &target, item)).await;
+
+    let mark = mark::find(File::open(photos.join("sunset.txt")).unwrap().as_fd()).unwrap().unwrap();
+    let links = json!(listed(record.path(), "apis+hearth.dev+v1+sharelinks"));
+    assert!(links.to_string().contains(&mark.id), "{mark:?} is not in {links}");
+    let sparse = photos.join("sparse.img").metadata().unwrap();
+    assert_eq!((sparse.len(), sparse.blocks() * 512 < 100 << 10), (500 << 10, true));
 }
 
 #[tokio::test]
@@ -181,6 +216,12 @@ async fn long_app_state_of_7b08db05_is_restored() {
 #[ignore = "long, and needs the real machine"]
 async fn long_frozen_app_state_of_06ecc917_is_restored() {
     assert_app_state_is_restored("06ecc917", "site", "visits").await;
+}
+
+#[tokio::test]
+#[ignore = "long, and needs the real machine"]
+async fn long_frozen_app_state_of_6feb8e34_is_restored() {
+    assert_app_state_is_restored("6feb8e34", "site", "visits").await;
 }
 
 async fn assert_app_state_is_restored(release: &str, app: &str, path: &str) {
@@ -213,6 +254,12 @@ async fn target_record_and_nas_of_7b08db05_open() {
 #[ignore = "needs the real machine"]
 async fn target_record_and_nas_of_06ecc917_open() {
     assert_target_record_and_nas_credentials_open("06ecc917").await;
+}
+
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn target_record_and_nas_of_6feb8e34_open() {
+    assert_target_record_and_nas_credentials_open("6feb8e34").await;
 }
 
 async fn assert_target_record_and_nas_credentials_open(release: &str) {
