@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The packages that long stories install: that of the last release, built once from the history, and an optimised one.
 
-LAST_RELEASE=06ecc917
+LAST_RELEASE=6feb8e34
 
 ensure_released_package() {
     step "package of the last release"
@@ -10,7 +10,7 @@ ensure_released_package() {
         NOT_TRIED+=("the upgrade from the last release: fetch the whole history")
         return 0
     fi
-    HEARTH_TEST_RELEASED_DEB=$folder/hearth_0.3.0_$(dpkg --print-architecture).deb
+    HEARTH_TEST_RELEASED_DEB=$folder/hearth_0.4.0_$(dpkg --print-architecture).deb
     export HEARTH_TEST_RELEASED_DEB
     [ -f "$HEARTH_TEST_RELEASED_DEB" ] || quietly release build_released_package "$folder"
 }

@@ -24,19 +24,18 @@ import {
   installHome,
   openTabWithoutServer,
 } from '../support/home';
-import { addLampsFromGit, decideAboutLamps } from '../support/kept-lan-access';
+import { addLampsFromGit, expectLampsBlocked } from '../support/lamps';
 import { applyAppOn, expectConnection, join as joinMachine } from '../support/machines';
 import { provideImage } from '../support/real-apps/home';
 import { ARCHITECTURE, Releases } from '../support/release-directory';
 
 const { HEARTH_TEST_RELEASED_DEB = '', HEARTH_TEST_REAL_APPS, HEARTH_TEST_KEEP_BOXES } = process.env;
 /** Both follow the last release closely, since a joined machine may be only one minor version behind. */
-const [BROKEN_VERSION, NEXT_VERSION] = ['0.3.1', '0.4.0'];
+const [BROKEN_VERSION, NEXT_VERSION] = ['0.4.1', '0.5.0'];
 const TANK_UUID = '7b0e4d6a-9c41-48e2-907a-6b133f1c9a52';
 const PHOTOS_ON_TANK = '/mnt/hearth-disks/tank/hearth-data/folders/household/photos';
 const BENS_FILES = '/var/lib/hearth/folders/ben/files';
 const SHARES = 'net conf list';
-const LAN_RULES = '{ iptables-save | grep hearth-lan; ls /etc/hearth/firewall; } 2>/dev/null || true';
 /** A failed upgrade restores only the databases, so no upgrade may rewrite these files. */
 const APP_RECORDS = 'sha256sum /var/lib/hearth/instances/*/files/.hearth/*.json';
 const COMPOSE = `services:
@@ -71,7 +70,7 @@ test(
         expect(await server.install(await packWithBrokenServer(home))).toContain('its server did not become ready');
       });
       expect(await server.run(SHARES), 'the version on trial has changed no share').toBe(shares);
-      expect(await server.run(LAN_RULES), 'the version on trial has left no firewall rules').toBe('');
+      await expectLampsBlocked(server, gitea);
       await heals(home, 'reboot of the release', server.reboot);
       await expectLedger(server);
 
@@ -89,8 +88,8 @@ test(
       expect([await visitLink(laptop, kept), await visitLink(laptop, swapped)]).toEqual(['200', '404']);
       expect(await startTimes(), 'no app was restarted').toBe(before);
       expect(await server.run(APP_RECORDS), 'no record of an app was rewritten').toBe(records);
-      await decideAboutLamps(server, gitea);
-      expect(await startTimes(), 'a decision restarts no app').toBe(before);
+      await expectLampsBlocked(server, gitea);
+      expect(await startTimes(), 'a new commit restarts no app').toBe(before);
       await expectPhotos(home);
       await upgradeAttic(home, attic, deb, onAttic);
       await openTabWithoutServer(anna, server);
@@ -117,7 +116,7 @@ test(
 
 /** Returns the link's secret. */
 async function createLink(server: Box, name: string): Promise<string> {
-  const { url } = JSON.parse(await server.run(`hearth link create ben/${name} --person ben -o json 2>/dev/null`));
+  const { url } = JSON.parse(await server.run(`hearth link create ben/${name} --user ben -o json 2>/dev/null`));
   return new URL(url).hash.slice(1);
 }
 
@@ -202,12 +201,7 @@ async function upgradeAttic(home: Home, attic: Box, deb: string, started: string
   const version = () => home.server.run("hearth get machine/attic -o 'jsonpath={.status.version}'");
   await expectAppOnAttic(home, 'before');
   await startAppOnAttic(home, 'between');
-  await home.server.run('hearth set before permissions.lan=false');
-  for (const app of ['before', 'between']) {
-    await expectLanEnforcement(home, app, 'AgentOutdated');
-    expect(await home.server.run(`hearth why ${app}`)).toMatch(/not\s+enforced/);
-    await expectAppOnAttic(home, app);
-  }
+  for (const app of ['before', 'between']) await expectLanEnforcement(home, app, 'Enforced');
   expect(await startTimeOf(attic, 'before'), 'its app has kept running').toBe(started);
   expect(await attic.install(deb)).toMatch(/running/);
   await eventually(async () => expect(await version()).toBe(NEXT_VERSION));

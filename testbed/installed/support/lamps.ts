@@ -1,4 +1,4 @@
-/** An app that Git manages, and what becomes of its local network access in the upgrade from the last release. */
+/** An app that Git manages, and that must stay away from the LAN through the upgrade from the last release. */
 import { expect } from '../../../ui-api/dashboard/e2e/browser';
 import { eventually } from '../../../ui-api/dashboard/e2e/household';
 import { WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
@@ -21,29 +21,13 @@ export async function addLampsFromGit(server: Box, gitea: GitServer): Promise<vo
   await expectStatus(server, 'app/lamps', 'Ready');
 }
 
-/** Gitea also stands for a device on the LAN. */
-export async function decideAboutLamps(server: Box, gitea: GitServer): Promise<void> {
+/** The app has no permission for the LAN, also after a new commit. Gitea stands for a device on the LAN. */
+export async function expectLampsBlocked(server: Box, gitea: GitServer): Promise<void> {
   const { origin, host } = new URL(gitea.httpsUrl);
-  const connect = () =>
-    server.run(`nsenter --net --target $(docker inspect --format '{{.State.Pid}}' ${containersOf('lamps')}) \\
-      curl --silent --fail --max-time 5 --cacert ${CA_FILE} ${origin}/api/healthz`);
-  const sync = async (file: string) => {
-    await commit(gitea, file, 'A new commit applies every manifest again.');
-    await server.run('hearth git sync');
-  };
-  const decide = (lan: boolean) => server.run(`hearth set lamps permissions.lan=${lan}`);
-
-  await sync('undecided.txt');
-  await connect();
-  await eventually(async () => expect(await server.run('hearth health || true')).toContain('lamps'));
-
-  await decide(false);
-  await sync('blocked.txt');
-  await eventually(() => expect(connect()).rejects.toThrow());
+  await commit(gitea, `${Date.now()}.txt`, 'A new commit applies every manifest again.');
+  await server.run('hearth git sync');
+  const connection = server.run(`nsenter --net --target $(docker inspect --format '{{.State.Pid}}' ${containersOf('lamps')}) \
+    curl --silent --fail --max-time 5 --cacert ${CA_FILE} ${origin}/api/healthz`);
+  await expect(connection).rejects.toThrow();
   await eventually(async () => expect(await server.run('hearth why lamps')).toContain(`${host}/tcp`));
-
-  await decide(true);
-  await sync('allowed.txt');
-  await eventually(connect);
-  await eventually(async () => expect(await server.run('hearth health || true')).not.toContain('lamps'));
 }
