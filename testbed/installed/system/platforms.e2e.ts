@@ -129,7 +129,7 @@ test('a purge keeps the passwords that belong to the kept data', LONG, ({ launch
     await server.load(`${WEB_IMAGE}:1`);
     await server.install(deb);
     await eventually(() => server.run('hearth wait app/notes --timeout 5s'));
-    expect(await server.run("hearth get secret/notes -o 'jsonpath={.data.key}'")).toBe(btoa('kept'));
+    expect(await server.run("hearth get secret/notes --reveal -o 'jsonpath={.data.key}'")).toBe(btoa('kept'));
   }),
 );
 
