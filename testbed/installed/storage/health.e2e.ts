@@ -25,6 +25,8 @@ test('a read-only disk is an issue and a gate', { tag: ['@real', '@box', '@long'
       const url = `http://${await addressOf(server)}:${await server.run("hearth get app/monitor -o 'jsonpath={.status.port}'")}`;
       await server.run(`hearth notify add alive --heartbeat ${url}`);
       await expect(server.run(`hearth notify add hook -n ben --webhook ${url}`)).rejects.toThrow('only admins');
+      // The channel is kept so that it can be corrected, and would become a health issue.
+      await server.run('hearth delete notificationchannel/hook -n ben');
     });
 
     await timed('Home shows the disk, and an app that would write to it is refused', async () => {
