@@ -25,7 +25,7 @@ test('uploads outlast a slow link and a full disk', { tag: ['@real', '@box', '@l
       'an upload continues after its link almost stood still': uploadOverStalledLink,
       'an upload continues after its connection was reset': uploadOverResetConnection,
       'a file that cannot fit stops no other': uploadTooMuch,
-      'an upload continues after another program has filled the disk': uploadWhileDiskFills,
+      'an upload frees its space and starts over when another program has filled the disk': uploadWhileDiskFills,
     }))
       await timed(name, () => step(home));
   }),
@@ -106,15 +106,14 @@ async function uploadTooMuch(home: Home): Promise<void> {
 
 async function uploadWhileDiskFills(home: Home): Promise<void> {
   await limitLink(home, '80mbit');
-  const offsets = await upload(home, { 'late.bin': 400 });
+  await upload(home, { 'late.bin': 400 });
   await untilReceived(home, 100);
   await home.server.run(`! cat /dev/zero >${DATA}/filler`);
   await expect(panel(home).getByRole('listitem')).toHaveText([NO_ROOM], { timeout: 120_000 });
+  expect(await home.server.run(`ls -A ${PARTS}`), 'it does not keep the disk full').toBe('');
   await home.server.run(`[ ! -e ${FOLDER}/late.bin ]; rm ${DATA}/filler`);
   await limitLink(home, '800mbit');
-  const before = offsets.length;
   await panel(home).getByRole('button', { name: t.shell.tryAgain }).click();
   await expect(panel(home).getByRole('listitem')).toHaveCount(0);
   await expectArrived(home, t.files.uploads.finished(1, 1), 'late.bin');
-  expect(offsets[before], 'it has not begun again').toBeGreaterThan(0);
 }

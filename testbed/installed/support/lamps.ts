@@ -26,7 +26,8 @@ export async function expectLampsBlocked(server: Box, gitea: GitServer): Promise
   const { origin, host } = new URL(gitea.httpsUrl);
   await commit(gitea, `${Date.now()}.txt`, 'A new commit applies every manifest again.');
   await server.run('hearth git sync');
-  const connection = server.run(`nsenter --net --target $(docker inspect --format '{{.State.Pid}}' ${containersOf('lamps')}) \
+  const connection =
+    server.run(`nsenter --net --target $(docker inspect --format '{{.State.Pid}}' ${containersOf('lamps')}) \
     curl --silent --fail --max-time 5 --cacert ${CA_FILE} ${origin}/api/healthz`);
   await expect(connection).rejects.toThrow();
   await eventually(async () => expect(await server.run('hearth why lamps')).toContain(`${host}/tcp`));
