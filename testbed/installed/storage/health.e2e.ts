@@ -25,7 +25,7 @@ test('a read-only disk is an issue and a gate', { tag: ['@real', '@box', '@long'
       const url = `http://${await addressOf(server)}:${await server.run("hearth get app/monitor -o 'jsonpath={.status.port}'")}`;
       await server.run(`hearth notify add alive --heartbeat ${url}`);
       await expect(server.run(`hearth notify add hook -n ben --webhook ${url}`)).rejects.toThrow('only admins');
-      // The channel is kept so that it can be corrected, and would become a health issue.
+      // Hearth keeps a channel whose test failed, and would later report it as a health issue.
       await server.run('hearth delete notificationchannel/hook -n ben');
     });
 

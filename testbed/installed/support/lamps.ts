@@ -1,4 +1,4 @@
-/** An app that Git manages, and that must stay away from the LAN through the upgrade from the last release. */
+/** A Git-managed app whose LAN access must stay blocked during the upgrade from the last release. */
 import { expect } from '../../../ui-api/dashboard/e2e/browser';
 import { eventually } from '../../../ui-api/dashboard/e2e/household';
 import { WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
@@ -21,7 +21,7 @@ export async function addLampsFromGit(server: Box, gitea: GitServer): Promise<vo
   await expectStatus(server, 'app/lamps', 'Ready');
 }
 
-/** The app has no permission for the LAN, also after a new commit. Gitea stands for a device on the LAN. */
+/** Checks that the app cannot reach the LAN, even after a new commit. Gitea acts as a device on the LAN. */
 export async function expectLampsBlocked(server: Box, gitea: GitServer): Promise<void> {
   const { origin, host } = new URL(gitea.httpsUrl);
   await commit(gitea, `${Date.now()}.txt`, 'A new commit applies every manifest again.');

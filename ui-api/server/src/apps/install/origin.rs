@@ -133,7 +133,7 @@ mod tests {
     use super::{App, Origin, hash_lines, spec_hash};
     use crate::record::{listed, since, unpack};
 
-    /// With other hashes, an update would take the package's Compose file for an edited one.
+    /// If the hash functions changed, an update would treat an unedited Compose file as edited.
     #[test]
     fn origin_of_an_earlier_release_matches_its_app() {
         for record in since("6feb8e34").iter().map(|it| unpack(it)) {
