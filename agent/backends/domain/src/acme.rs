@@ -12,8 +12,8 @@ use hearth_meta::{Time, Timestamp};
 use http::header::RETRY_AFTER;
 use http_body_util::{BodyExt as _, Full};
 use instant_acme::{
-    AuthorizationStatus, BodyWrapper, BytesResponse, ChallengeType, Error, HttpClient, Identifier,
-    NewAccount, NewOrder, OrderStatus, Problem,
+    AuthorizationStatus, BodyWrapper, BytesResponse, ChallengeStatus, ChallengeType, Error, HttpClient,
+    Identifier, NewAccount, NewOrder, OrderStatus, Problem,
 };
 use rcgen::{CertificateParams, DistinguishedName, KeyPair, PublicKeyData as _};
 
@@ -122,6 +122,20 @@ impl Connection {
         self.sign_in(account).await?.order(order.url.clone()).await
     }
 
+    /// Does nothing if the validation has begun or ended.
+    async fn start_validation(&self, account: &Account, order: &Order) -> Result<(), Error> {
+        let mut order = self.load(account, order).await?;
+        let mut authorizations = order.authorizations();
+        let mut authorization =
+            authorizations.next().await.ok_or(Error::Str("the order has no authorization"))??;
+        if authorization.status != AuthorizationStatus::Pending {
+            return Ok(());
+        }
+        let mut challenge =
+            authorization.challenge(ChallengeType::Dns01).ok_or(Error::Unsupported("dns-01"))?;
+        if challenge.status == ChallengeStatus::Pending { challenge.set_ready().await } else { Ok(()) }
+    }
+
     fn answer<T>(&self, result: Result<T, Error>) -> Result<Answer<T>, BackendError> {
         match result {
             Err(Error::Api(problem)) if has_type(&problem, "rateLimited") => {
@@ -177,21 +191,15 @@ impl Acme for AcmeClient {
 
     async fn validate(&self, account: &Account, order: &Order) -> Result<Answer<()>, BackendError> {
         let connection = Connection::new(&account.authority);
-        let validate = async {
-            let mut order = connection.load(account, order).await?;
-            let mut authorizations = order.authorizations();
-            let mut authorization =
-                authorizations.next().await.ok_or(Error::Str("the order has no authorization"))??;
-            if authorization.status != AuthorizationStatus::Pending {
-                return Ok(());
+        let result = match connection.start_validation(account, order).await {
+            // A fast CA responds with the result, and the library reports a failed proof like a refused request. Only a
+            // refused request leaves the challenge pending, so that a second attempt fails too.
+            Err(Error::Api(problem)) if !has_type(&problem, "rateLimited") => {
+                connection.start_validation(account, order).await
             }
-            authorization
-                .challenge(ChallengeType::Dns01)
-                .ok_or(Error::Unsupported("dns-01"))?
-                .set_ready()
-                .await
+            result => result,
         };
-        connection.answer(validate.await)
+        connection.answer(result)
     }
 
     async fn finalize(&self, account: &Account, order: &Order) -> Result<Answer<()>, BackendError> {

@@ -5,11 +5,14 @@ use std::net::TcpListener;
 use std::sync::mpsc;
 use std::time::Duration;
 
-use hearth_backends::acme::{Answer, Authority};
+use hearth_backends::acme::{Answer, Authority, Order};
 use hearth_backends::dns::{NO_AUTHORITY, RecordKey, RecordKind, Zone};
 use hearth_backends::{Acme, BackendError, Dns};
 use hearth_domain::{AcmeClient, InternetDns};
 use hearth_kinds::domain::DnsProvider;
+use serde_json::json;
+
+const DIRECTORY: &str = r#"{"newNonce": "URL/nonce", "newAccount": "URL/account", "newOrder": "URL/order"}"#;
 
 /// Gives the answers in turn, with `URL` replaced. Returns its URL, and each request as one line.
 fn stand_in(answers: &[(u16, &str)]) -> (String, mpsc::Receiver<String>) {
@@ -31,7 +34,7 @@ fn stand_in(answers: &[(u16, &str)]) -> (String, mpsc::Receiver<String>) {
                 str::from_utf8(&body).unwrap(),
             ];
             sender.send(parts.join(" ").trim().to_owned()).unwrap();
-            let headers = "Connection: close\r\nReplay-Nonce: abc\r\nRetry-After: 7200";
+            let headers = "Connection: close\r\nReplay-Nonce: abc\r\nRetry-After: 7200\r\nLocation: /account";
             write!(stream.get_mut(), "HTTP/1.1 {status} Any\r\n{headers}\r\n\r\n{answer}").unwrap();
         }
     });
@@ -89,7 +92,8 @@ async fn desec_gets_a_quoted_text_with_its_minimum_ttl() {
     let (result, requests) = write(DnsProvider::Desec, "_acme-challenge", Some("abc"), &answers).await;
     assert_eq!((result, &*requests[0]), (Ok(()), "GET /domains/?owns_qname=home.example.org Token s3cret"));
     let body = requests[1].strip_prefix("PATCH /domains/example.org/rrsets/ Token s3cret ").unwrap();
-    let expected = serde_json::json!([{ "subname": "_acme-challenge.home", "type": "TXT", "ttl": 3600, "records": ["\"abc\""] }]);
+    let expected =
+        json!([{ "subname": "_acme-challenge.home", "type": "TXT", "ttl": 3600, "records": ["\"abc\""] }]);
     assert_eq!(serde_json::from_str::<serde_json::Value>(body).unwrap(), expected);
 }
 
@@ -120,10 +124,7 @@ async fn cloudflare_gets_a_caa_record_in_parts() {
     let (result, requests) = write(DnsProvider::Cloudflare, "photos", Some(NO_AUTHORITY), &answers).await;
     let body = requests[2].strip_prefix("POST /zones/z/dns_records Bearer s3cret ").unwrap();
     let body: serde_json::Value = serde_json::from_str(body).unwrap();
-    assert_eq!(
-        (result, &body["data"]),
-        (Ok(()), &serde_json::json!({ "flags": 0, "tag": "issue", "value": ";" }))
-    );
+    assert_eq!((result, &body["data"]), (Ok(()), &json!({ "flags": 0, "tag": "issue", "value": ";" })));
 }
 
 #[tokio::test]
@@ -186,10 +187,9 @@ async fn refusals_name_their_cause_and_never_the_token() {
 
 #[tokio::test]
 async fn rate_limit_has_its_text_and_its_time() {
-    let directory = r#"{"newNonce": "URL/nonce", "newAccount": "URL/account", "newOrder": "URL/order"}"#;
     let limit =
         r#"{"type": "urn:ietf:params:acme:error:rateLimited", "detail": "too many accounts", "status": 429}"#;
-    let (directory, _requests) = stand_in(&[(200, directory), (200, ""), (429, limit)]);
+    let (directory, _requests) = stand_in(&[(200, DIRECTORY), (200, ""), (429, limit)]);
     let answer = AcmeClient.create_account(&Authority { directory, root: None }, None).await.unwrap();
     assert!(
         answer
@@ -202,9 +202,50 @@ async fn rate_limit_has_its_text_and_its_time() {
 
 #[tokio::test]
 async fn busy_authority_has_not_refused() {
-    let directory = r#"{"newNonce": "URL/nonce", "newAccount": "URL/account", "newOrder": "URL/order"}"#;
     let busy = r#"{"type": "urn:ietf:params:acme:error:serverInternal", "detail": "Service busy"}"#;
-    let (directory, _requests) = stand_in(&[(200, directory), (200, ""), (503, busy)]);
+    let (directory, _requests) = stand_in(&[(200, DIRECTORY), (200, ""), (503, busy)]);
     let answer = AcmeClient.create_account(&Authority { directory, root: None }, None).await;
     assert!(matches!(answer, Err(BackendError::Unavailable(why)) if why.contains("Service busy")));
+}
+
+/// What the CA responds until the client knows the state of the challenge.
+fn order_with(authorization: &str, challenge: &str) -> Vec<(u16, String)> {
+    let order =
+        json!({ "status": "pending", "authorizations": ["URL/authorization"], "finalize": "URL/finalize" });
+    let authorization = json!({
+        "identifier": { "type": "dns", "value": "example.org" }, "status": authorization,
+        "challenges": [{ "type": "dns-01", "url": "URL/challenge", "token": "abc", "status": challenge }],
+    });
+    [DIRECTORY.into(), String::new(), order.to_string(), authorization.to_string()]
+        .map(|body| (200, body))
+        .into()
+}
+
+#[tokio::test]
+async fn validation_fails_only_if_its_request_is_refused() {
+    let problem = json!({ "type": "urn:ietf:params:acme:error:unauthorized", "detail": "No TXT record" });
+    let failed = json!({ "type": "dns-01", "url": "URL/challenge", "status": "invalid", "error": problem });
+    let pending = |answer| [order_with("pending", "pending"), vec![answer]].concat();
+    let refused = pending((403, problem.to_string()));
+    for (answers, is_ok) in [
+        // The CA has finished before it responds.
+        ([pending((200, failed.to_string())), order_with("invalid", "invalid")].concat(), true),
+        // Hearth has crashed after its first request.
+        (order_with("pending", "processing"), true),
+        ([refused.clone(), refused].concat(), false),
+    ] {
+        let answers = answers.iter().map(|(status, body)| (*status, body.as_str()));
+        let sign_up = [(200, DIRECTORY), (200, ""), (201, "{}")];
+        let (url, _requests) = stand_in(&Vec::from_iter(sign_up.into_iter().chain(answers)));
+        let authority = Authority { directory: url.clone(), root: None };
+        let Ok(Answer::Done(account)) = AcmeClient.create_account(&authority, None).await else {
+            panic!("no account")
+        };
+        let order = Order { domain: "example.org".into(), url, key: String::new() };
+        match AcmeClient.validate(&account, &order).await {
+            Ok(Answer::Done(())) => assert!(is_ok),
+            Err(error) => assert!(!is_ok && matches!(error, BackendError::Rejected(_)), "{error}"),
+            Ok(Answer::RateLimited { message, .. }) => panic!("{message}"),
+        }
+    }
 }
