@@ -57,7 +57,7 @@ async function removeAll(prefix: string): Promise<void> {
     (await docker(...words, '--quiet', `--filter=name=^/?${prefix}[-_]`)).split('\n').filter(Boolean);
   for (const id of await list('ps', '--all')) await docker('rm', '--force', '--volumes', id);
   for (const id of await list('network', 'ls')) await docker('network', 'rm', id);
-  await run(join(import.meta.dirname, '../../../testbed/machine/remove-lan-rules'), [prefix]);
+  await run(join(import.meta.dirname, '../../../testbed/machine/remove-firewall-rules'), [prefix]);
   const mounts = `/run/hearth-folders/${prefix}`;
   if (!existsSync(mounts)) return;
   // It is not mounted if the server was killed early.

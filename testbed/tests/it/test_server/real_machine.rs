@@ -175,7 +175,7 @@ impl RealMachine {
             }
         }
         if self.network_pid.is_none() {
-            remove_lan_rules(prefix);
+            remove_firewall_rules(prefix);
         }
     }
 
@@ -195,8 +195,8 @@ impl RealMachine {
 }
 
 #[expect(clippy::disallowed_methods, reason = "does what a purge does")]
-fn remove_lan_rules(prefix: &str) {
-    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/machine/remove-lan-rules");
+fn remove_firewall_rules(prefix: &str) {
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/machine/remove-firewall-rules");
     assert!(std::process::Command::new(script).arg(prefix).status().unwrap().success());
 }
 
