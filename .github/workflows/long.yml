@@ -33,7 +33,7 @@ jobs:
       - name: Build
         run: |
           chown -R root: .
-          testbed/test --build
+          testbed/test --long --build
           # An archive keeps the times of the files, by which cargo knows that they are built.
           apt-get install --yes zstd
           tar --create --zstd --file "$RUNNER_TEMP/build.tar.zst" .

@@ -1,4 +1,4 @@
-# Runs `testbed/test` on pull requests and on the main branch. It uses no secrets, so it also works for forks.
+# Runs `.ci/run` on pull requests and on the main branch. It uses no secrets, so it also works for forks.
 name: Tests
 
 on:
@@ -34,7 +34,7 @@ jobs:
       - name: Run the checks and tests
         run: |
           chown -R root: .
-          testbed/test
+          .ci/run
       - uses: actions/upload-artifact@v4
         if: ${{ failure() }}
         with:
@@ -42,7 +42,5 @@ jobs:
           path: |
             testbed/.run/*.log
             testbed/.run/results
-            target/nextest/default/junit.xml
-            ui-api/dashboard/test-results
           include-hidden-files: true
           retention-days: 7

@@ -1,73 +1,56 @@
 # shellcheck shell=bash
 # What is checked besides the tests: format, lints, spelling, scripts, and what kubectl gets from the API.
 
-PASSED=0
-FAILED=0
-FAILED_CHECKS=()
 STARTED_CHECKS=()
 CHECK_JOBS=()
 # shellcheck disable=SC2034 # read by the callers of start_checks
-{
-    # These need no build.
-    SOURCE_CHECKS=(format spelling scripts slots python parts)
-    # Lints come last: while Cargo runs for them, the test runner could not start.
-    BUILD_CHECKS=(conformance dashboard lints)
-    LONG_CHECKS=(docs fuzz_targets)
-}
+LINTS=(format spelling scripts slots python runner dashboard_lints clippy)
 # These have no type annotations, and ruff and mypy leave them alone.
 UNCHECKED_PYTHON=(
     testbed/benches/{compose_files,docker_compose,docker_relay,gate,snapshots,update_downtime,watches}.py
     testbed/conformance/clients/{checks,kubernetes_client,lightkube_client,schemathesis_hooks}.py
-    testbed/runner/summary.py
 )
 
-# start_checks MODE CHECK...: one after the other in the background. Each runs even if one before it failed, so that one
+# start_checks CHECK...: one after the other in the background. Each runs even if one before it failed, so that one
 # run shows everything.
 start_checks() {
-    CHECK_MODE=$1
-    shift
-    STARTED_CHECKS+=("$@")
+    local name pending=()
+    for name; do has_passed "$name" || pending+=("$name"); done
+    STARTED_CHECKS+=("${pending[@]}")
     CHECK_JOBS+=("checks_from_$1")
-    in_background "checks_from_$1" run_checks "$@"
+    in_background "checks_from_$1" run_checks "${pending[@]}"
 }
 
 run_checks() {
-    local name start rc
+    local name
     for name; do
-        rc=0 start=$SECONDS
+        record_check "$name" unfinished
+    done
+    for name; do
         # A function called in a condition would go on after an error.
-        (set -e && "check_$name") >"$RUN_DIR/check-$name.log" 2>&1 &
-        wait "$!" || rc=$?
-        echo "$rc $((SECONDS - start))" >"$RUN_DIR/check-$name.rc"
+        measured "check $name" "check_$name" >"$RESULTS/check-$name.log" 2>&1 &
+        counted "$name" wait "$!" || true
     done
 }
 
 # Waits for the checks, and shows what failed.
 finish_checks() {
     step "checks"
-    local name rc seconds
+    local name
     for name in "${CHECK_JOBS[@]}"; do wait_for "$name" || true; done
     for name in "${STARTED_CHECKS[@]}"; do
-        read -r rc seconds <"$RUN_DIR/check-$name.rc" || rc=1 seconds=0
-        rm -f "$RUN_DIR/check-$name.rc"
-        note "$(printf '%-12s %4s s' "$name" "$seconds")"
-        if [ "$rc" = 0 ]; then
-            PASSED=$((PASSED + 1))
-        else
-            FAILED=$((FAILED + 1))
-            FAILED_CHECKS+=("$name")
-            tail -n 60 "$RUN_DIR/check-$name.log" >&2 || true
-            printf 'error: the check "%s" failed; the whole log is %s\n' "$name" "$RUN_DIR/check-$name.log" >&2
-        fi
+        ! grep --quiet --line-regexp "$name"$'\t0' "$RESULTS/checks.tsv" || continue
+        tail -n 60 "$RESULTS/check-$name.log" >&2 || true
+        printf 'error: the check "%s" failed; the whole log is %s\n' "$name" "$RESULTS/check-$name.log" >&2
     done
 }
 
 check_format() { cargo fmt --all --check && cargo fmt --check --manifest-path "$TESTBED/fuzz/Cargo.toml"; }
-# At the lowest priority, Clippy would still be running long after the last test, often on one core.
-check_lints() { nice -n 8 cargo clippy --quiet --locked --workspace --all-targets -- -D warnings; }
+# The build runs Clippy, and Cargo remembers its warnings.
+check_clippy() { CARGO_BUILD_WARNINGS=deny build_tests; }
 check_docs() { RUSTDOCFLAGS="-D warnings" nice -n 19 cargo doc --quiet --locked --workspace --no-deps; }
 check_spelling() { typos --config .typos.toml; }
-check_parts() { python3 -B -m unittest discover --start-directory "$TESTBED/runner"; }
+check_runner() { python3 -B -m unittest discover --start-directory "$TESTBED/runner"; }
 check_slots() { "$TESTBED/appliance/decisions" && "$TESTBED/appliance/dialogues"; }
 
 check_fuzz_targets() {
@@ -94,8 +77,8 @@ check_scripts() {
 check_conformance() {
     has kubectl || return 0
     local python=
-    [ "${CHECK_MODE:-}" != long ] || python=$RUN_DIR/clients/bin/python
-    "$TESTBED/conformance/run" "$TARGET_DIR/debug/hearth" "$(command -v kubectl)" \
+    [ -z "${HEARTH_TEST_LONG:-}" ] || python=$RUN_DIR/clients/bin/python
+    "$TESTBED/conformance/run" "$(built_hearth)" "$(command -v kubectl)" \
         "$(command -v kubectl-debian || true)" "$python"
 }
 

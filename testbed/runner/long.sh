@@ -3,38 +3,42 @@
 
 parts() { python3 -B "$TESTBED/runner/parts.py" "$@"; }
 
-current_commit() { echo "$(git rev-parse --short=12 HEAD)$([ -z "$(git status --porcelain)" ] || echo -dirty)"; }
-
 # run_parts MINUTES [PART...]: each in a process of its own, so that no failure ends the others.
 run_parts() {
-    local name names=("${@:2}")
+    local name names=("${@:2}") passed=0 failed=0
     [ "${#names[@]}" != 0 ] || mapfile -t names < <(parts names)
     for name in "${names[@]:-}"; do parts get "$name" about >/dev/null; done
     for name in "${names[@]}"; do
-        if "$TESTBED/test" --long "$1" --part "$name"; then PASSED=$((PASSED + 1)); else FAILED=$((FAILED + 1)); fi
+        if "$TESTBED/test" --long "$1" --part "$name" ${RESUME:+"$RESUME"}; then passed=$((passed + 1)); else failed=$((failed + 1)); fi
     done
     parts summary "$(current_commit)" || true
-    echo "$PASSED passed, $FAILED failed"
-    [ "$FAILED" = 0 ]
+    echo "$passed passed, $failed failed"
+    [ "$failed" = 0 ]
 }
 
 # run_part MINUTES PART
 run_part() {
     local about filter stories commands command
-    PART=$2 PART_COMMIT=$(current_commit) PART_START=$SECONDS
+    PART=$2 PART_START=$SECONDS
     about=$(parts get "$PART" about)
     echo "The part $PART: $about"
+    if [ -n "$RESUME" ] && parts passed "$PART" "$(current_commit)"; then
+        note "it has passed for this commit"
+        return
+    fi
+    export HEARTH_TEST_LONG=10 HEARTH_SIMULATION_MINUTES=$1
+    open_results "$PART" "$(od -An -N4 -tu4 /dev/urandom | tr -d ' ')"
     # Not the exit code, which the trap sees as 0 when a signal ends the part.
     PART_RESULT=1
     trap record_part EXIT
-    choose_seed long "$1"
     filter=$(parts get "$PART" rust)
     mapfile -t stories < <(parts get "$PART" stories)
     mapfile -t commands < <(parts get "$PART" commands)
     prepare_part "${#stories[@]}"
     PART_START=$SECONDS
     if part_has checks; then
-        start_checks long "${SOURCE_CHECKS[@]}" "${BUILD_CHECKS[@]}" "${LONG_CHECKS[@]}"
+        ensure_lint_tools
+        start_checks "${LINTS[@]}" dashboard_units conformance docs fuzz_targets
         finish_checks
     fi
     [ -z "$filter" ] || run_tests long --filterset "$filter"
@@ -45,32 +49,35 @@ run_part() {
     fi
     for command in "${commands[@]}"; do
         step "$command"
-        if bash -c "$command"; then PASSED=$((PASSED + 1)); else FAILED=$((FAILED + 1)); fi
+        has_passed "$command" || counted "$command" measured "check $command" bash -c "$command" || true
     done
-    FAILED=$((FAILED + ${#NOT_TRIED[@]}))
+    record_check "programs and images" "${#NOT_TRIED[@]}"
     summarize long
     PART_RESULT=0
 }
 
 part_has() { [ -n "$(parts get "$PART" "$1")" ]; }
 
+# A part that was resumed after a change has passed for no single commit, so it is recorded as "FIRST+LAST".
 record_part() {
-    [ "$(current_commit)" = "$PART_COMMIT" ] || PART_COMMIT=${PART_COMMIT%-dirty}-dirty
-    parts record "$PART" "$PART_COMMIT" "$PART_RESULT" $((SECONDS - PART_START))
+    local commits
+    commits=$( (cat "$RESULTS/commits" && current_commit) | uniq | sed -n '1p; 2,${$p}' | paste -sd +)
+    parts record "$PART" "$commits" "$PART_RESULT" $((SECONDS - PART_START))
 }
 
 # prepare_part STORIES: builds and images are kept, so only the first part that needs one makes it.
 prepare_part() {
     local need
+    # shellcheck disable=SC2034 # read by rust.sh
+    BUILD_PROFILE=optimized
     ensure_build_tools
     build_dashboard
     [ -z "${DASHBOARD_FAILED:-}" ] || fail "the long run needs the dashboard"
-    # shellcheck disable=SC2034 # read by testbed/test
-    ! part_has simulations || TEST_BUILD=(--package hearth-testbed --test simulation --cargo-profile simulation)
-    in_background build build_tests
+    in_background build measured build build_tests
     prepare_machine
-    ensure_test_tools
-    step "build"
+    ensure_browser
+    ensure_clients
+    step "optimized build"
     wait_for build || fail "the tests do not build"
     if [ "$1" != 0 ]; then
         ensure_boxes
@@ -84,7 +91,8 @@ prepare_part() {
 ensure_test_package() {
     [ -z "${HEARTH_TEST_DEB:-}" ] || return 0
     step "package"
-    quietly test-package "$TESTBED/package" --only deb --binary "$HEARTH_TEST_BINARY" --version 1.0.0 --out "$RUN_DIR/package"
+    strip -o "$RUN_DIR/hearth" "$HEARTH_TEST_BINARY"
+    quietly test-package "$TESTBED/package" --only deb --binary "$RUN_DIR/hearth" --version 1.0.0 --out "$RUN_DIR/package"
     HEARTH_TEST_DEB=$RUN_DIR/package/hearth_1.0.0_$(dpkg --print-architecture).deb
     export HEARTH_TEST_DEB
 }

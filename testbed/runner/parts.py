@@ -3,6 +3,7 @@
     parts.py names                           all parts, one on each line
     parts.py get PART FIELD                  a field of testbed/parts.toml, one value on each line
     parts.py record PART COMMIT EXIT SECONDS adds a run to the record
+    parts.py passed PART COMMIT              exits with 1 unless the part has passed for the commit
     parts.py summary COMMIT                  exits with 1 unless every part has passed for the commit
 
 The record is the file HEARTH_TEST_RECORD, or `hearth/long-runs.jsonl` in the user's state directory. So it outlives a clone.
@@ -30,7 +31,6 @@ class Part:
     about: str
     needs: list[str] = field(default_factory=list)
     rust: str = ""
-    simulations: bool = False
     dashboard: bool = False
     stories: list[str] = field(default_factory=list)
     checks: bool = False
@@ -40,7 +40,7 @@ class Part:
 @dataclass(frozen=True)
 class Run:
     part: str
-    # With "-dirty" if files were changed, so that the run counts for no commit.
+    # With "-dirty" if files were changed, and "FIRST+LAST" if the part was resumed after a change. Neither counts for a commit.
     commit: str
     has_passed: bool
     seconds: int
@@ -97,7 +97,7 @@ def describe(runs: list[Run], commit: str) -> tuple[bool, str]:
     if passed:
         last = own[-1] if is_green else passed[-1]
         minutes = -(-last.seconds // 60)
-        columns = f"{last.commit:<18}  {last.date}  {minutes:>7}"
+        columns = f"{last.commit:<25}  {last.date}  {minutes:>7}"
         if minutes > MAX_MINUTES:
             columns += f"  over {MAX_MINUTES} minutes: split it"
     if runs and not runs[-1].has_passed:
@@ -106,7 +106,7 @@ def describe(runs: list[Run], commit: str) -> tuple[bool, str]:
 
 
 def print_summary(parts: dict[str, Part], runs: list[Run], commit: str) -> bool:
-    print(f"  {'PART':<20}{'LAST PASSED AT':<18}  {'DATE':<10}  MINUTES")
+    print(f"  {'PART':<20}{'LAST PASSED AT':<25}  {'DATE':<10}  MINUTES")
     green = 0
     for name in parts:
         is_green, columns = describe([run for run in runs if run.part == name], commit)
@@ -121,7 +121,7 @@ def main(words: list[str]) -> int:
     match words:
         case ["names"]:
             print("\n".join(parts))
-        case ["get" | "record", name, *_] if name not in parts:
+        case ["get" | "record" | "passed", name, *_] if name not in parts:
             listed = "".join(f"\n    {name:<20}{part.about}" for name, part in parts.items())
             raise PartsError(f"there is no part {name}; these exist:{listed}")
         case ["get", name, key]:
@@ -131,6 +131,8 @@ def main(words: list[str]) -> int:
         case ["record", name, commit, code, seconds]:
             today, seed = datetime.now(UTC).date().isoformat(), os.environ.get("HEARTH_TEST_SEED", "")
             save_run(find_record(), Run(name, commit, code == "0", int(seconds), today, seed))
+        case ["passed", name, commit]:
+            return 0 if describe([run for run in load_runs(find_record()) if run.part == name], commit)[0] else 1
         case ["summary", commit]:
             return 0 if print_summary(parts, load_runs(find_record()), commit) else 1
         case _:

@@ -7,7 +7,6 @@ import unittest
 from pathlib import Path
 
 import parts
-import summary
 
 
 def run(commit, has_passed):
@@ -25,11 +24,6 @@ class PartsTest(unittest.TestCase):
         for story in stories:
             (self.folder / f"installed/{story}.e2e.ts").touch()
         return parts.load_parts(self.folder)
-
-    def summarize(self, cases):
-        report = self.folder / "junit.xml"
-        report.write_text(f"<testsuites>{cases}</testsuites>")
-        return summary.main([str(report)], 0, 0, "--long", [])
 
     def test_every_test_of_the_repository_has_a_part(self):
         self.assertIn("system/healing", parts.load_parts(parts.TESTBED)["package"].stories)
@@ -53,6 +47,7 @@ class PartsTest(unittest.TestCase):
             ([run("a", True)], "b", False),
             ([run("a", True), run("a", False)], "a", False),
             ([run("a", False), run("a", True), run("b", False)], "a", True),
+            ([run("a+b", True)], "b", False),
             ([run("a-dirty", True)], "a-dirty", False),
         ):
             with self.subTest(runs=runs, commit=commit):
@@ -65,11 +60,3 @@ class PartsTest(unittest.TestCase):
         record.write_text(record.read_text() + '{"part"')
         with self.assertRaisesRegex(parts.PartsError, "line 2"):
             parts.load_runs(record)
-
-    def test_skipped_test_fails_its_part(self):
-        passed = '<testcase classname="a" name="b"/>'
-        self.assertEqual(self.summarize(passed), 0)
-        for content in ("<skipped/>", "<system-out>skipped: no restic</system-out>"):
-            with self.subTest(content):
-                self.assertEqual(self.summarize(f'{passed}<testcase classname="a" name="c">{content}</testcase>'), 1)
-        self.assertEqual(self.summarize(""), 1)

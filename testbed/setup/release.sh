@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The packages that long stories install: that of the last release, built once from the history, and an optimised one.
+# The package of the last release, which is built once from the history.
 
 LAST_RELEASE=6feb8e34
 
@@ -26,12 +26,3 @@ build_released_package() (
         testbed/package --only deb --binary "$CARGO_TARGET_DIR/debug/hearth" --out "$1" &&
         rm -rf "$1/source"
 )
-
-# An emulator needs the optimised executable. Cargo builds it again only after a change.
-ensure_optimised_package() {
-    [ -z "${HEARTH_TEST_DEB:-}" ] || return 0
-    step "optimised package"
-    quietly optimised-package "$REPO/agent/package/build" --only deb --version 1.0.0 --out "$RUN_DIR/optimised-package"
-    HEARTH_TEST_DEB=$RUN_DIR/optimised-package/hearth_1.0.0_$(dpkg --print-architecture).deb
-    export HEARTH_TEST_DEB
-}

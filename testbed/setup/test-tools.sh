@@ -10,16 +10,19 @@ ensure_build_tools() {
     has git || install_debian git
     ensure_cargo
     ensure_component clippy
-    ensure_component fmt
     ensure_runner
 }
 
-ensure_test_tools() {
-    step "test tools"
+ensure_lint_tools() {
+    step "linters"
+    ensure_component fmt
     ensure_tool typos
     ensure_shellcheck
-    ensure_browser
     [ -z "$(new_python_files)" ] || ensure_python_environment linters "$TESTBED/setup/linters.txt"
+}
+
+ensure_clients() {
+    step "Docker Compose and kubectl"
     if [ "$(uname -m)" = x86_64 ]; then
         ensure_compose
         ensure_tool kubectl

@@ -76,7 +76,11 @@ release_sources() {
 ensure_cargo() {
     local home
     for home in "$HOME" "$(getent passwd "${SUDO_USER:-}" 2>/dev/null | cut -d: -f6)"; do
-        if ! has cargo && [ -x "$home/.cargo/bin/cargo" ]; then PATH=$PATH:$home/.cargo/bin; fi
+        if ! has cargo && [ -x "$home/.cargo/bin/cargo" ]; then
+            PATH=$PATH:$home/.cargo/bin
+            # With another home, Cargo would build everything again.
+            export CARGO_HOME=${CARGO_HOME:-$home/.cargo} RUSTUP_HOME=${RUSTUP_HOME:-$home/.rustup}
+        fi
     done
     has cargo || fail "cargo is missing: install Rust ($(rust_wanted) or newer), then try again"
 }

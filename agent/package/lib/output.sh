@@ -10,8 +10,6 @@ export REPO PACKAGE_LIB RUN_DIR
 TARGET_DIR=${CARGO_TARGET_DIR:-$REPO/target}
 export TARGET_DIR
 mkdir -p "$RUN_DIR/bin"
-# Prepared for quick changes, a first build would take longer.
-[ -d "$TARGET_DIR/debug/incremental" ] || export CARGO_INCREMENTAL=${CARGO_INCREMENTAL:-0}
 
 # One line per step, with the time since the beginning; what the step runs is quiet unless it fails.
 STEP=

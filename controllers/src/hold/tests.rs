@@ -55,8 +55,7 @@ fn only_a_restore_interrupts_an_update_without_snapshot() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_download_delays_no_stop() {
+fn slow_download_delays_no_stop() {
     for other in holders_that_stop_apps().into_iter().chain([Holder::Restart]) {
         assert_eq!(find_winner((&Holder::Update, Share), (&other, Stop), None), other);
     }

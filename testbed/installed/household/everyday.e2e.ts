@@ -4,13 +4,15 @@ import { expect, heading, test } from '../../../ui-api/dashboard/e2e/browser';
 import { eventually, LETTER, press, smbclient } from '../../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE, WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { t } from '../../../ui-api/dashboard/e2e/texts';
+import { updateAndRollBack } from '../support/app-updates';
 import { apply, containersOf, type Home, heals, timed, withInstalledHome } from '../support/home';
+import { expectBinHiddenFromApp } from '../support/recycle-bin';
 
 const IN_ALBUM = `docker exec ${containersOf('album')}`;
 const GET_ALBUM = 'curl --fail --no-progress-meter --max-time 5 http://hearth.local:7359';
 
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
-test.describe.configure({ timeout: 10 * 60_000 });
+test.describe.configure({ timeout: 20 * 60_000 });
 
 test('apps and people come and go', { tag: ['@real', '@box', '@long'] }, ({ launchOptions }) =>
   withInstalledHome(launchOptions, async (home) => {
@@ -22,6 +24,8 @@ test('apps and people come and go', { tag: ['@real', '@box', '@long'] }, ({ laun
     await timed('the app works again', () => useAlbum(home, 'after'));
     await timed('the Machine screen shows the agent', () => expectAgentShown(home));
     await timed('the app is deleted with its data', () => deleteAlbum(home));
+    await updateAndRollBack(home.server);
+    await timed('an app never sees deleted files', () => expectBinHiddenFromApp(home.server));
     await timed('Ben is disabled and removed', () => removeBen(home));
   }),
 );

@@ -16,6 +16,7 @@ import {
 import { HAS_REAL_MACHINE, WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../../ui-api/dashboard/e2e/server';
 import { t } from '../../../ui-api/dashboard/e2e/texts';
+import { expectUpdate } from '../support/app-updates';
 import { DISK_UUID, installHearth, setUpBackups } from '../support/backups';
 import type { Box } from '../support/box';
 import { useTerminal } from '../support/commands';
@@ -130,11 +131,6 @@ async function cutPowerDuringUpdate({ server, laptop }: Home): Promise<void> {
   await server.boot();
   await expectUpdate(server, 'RolledBack');
   await expectNotes(laptop, 'Hello from ; rows: bread,milk; file: milk');
-}
-
-function expectUpdate(server: Box, phase: string): Promise<void> {
-  const read = "hearth get app/notes -o 'jsonpath={.status.update.phase}'";
-  return eventually(async () => expect(await server.run(read)).toBe(phase));
 }
 
 async function expectRestored(boxes: Boxes, authority: string): Promise<void> {

@@ -2,6 +2,7 @@
 
 use cargo_metadata::{DependencyKind, Package};
 
+use crate::features;
 use crate::repository::{assert_none, metadata};
 
 /// A crate, its allowed dependencies, and further ones that only its tests may use. All tests may use the contracts.
@@ -196,7 +197,7 @@ fn crates_use_only_allowed_crates_of_the_workspace() {
                 metadata().workspace_packages().iter().any(|other| *other.name == dependency.name);
             let is_allowed = normal.contains(&dependency.name.as_str())
                 || dependency.kind == DependencyKind::Development
-                    && (dependency.name == "hearth-contracts"
+                    && (["hearth-contracts", features::CRATE].contains(&dependency.name.as_str())
                         || in_tests.contains(&dependency.name.as_str()));
             if is_member && !is_allowed {
                 let edge = format!("{} -> {}", member.name, dependency.name);
@@ -227,7 +228,11 @@ fn external_crates_are_used_only_where_allowed() {
     assert_none("Only some crates do I/O", violations, &[]);
 }
 
-/// All crates but the testbed, which may use everything.
+/// All crates but those of the testbed, which may use everything.
 fn members() -> Vec<&'static Package> {
-    metadata().workspace_packages().into_iter().filter(|member| *member.name != "hearth-testbed").collect()
+    metadata()
+        .workspace_packages()
+        .into_iter()
+        .filter(|member| !["hearth-testbed", features::CRATE].contains(&member.name.as_str()))
+        .collect()
 }

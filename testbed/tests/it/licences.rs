@@ -2,6 +2,7 @@
 
 use cargo_metadata::{Dependency, DependencyKind, Package};
 
+use crate::features;
 use crate::repository::{assert_none, files, folder, metadata};
 
 /// Allowed licences, as SPDX identifiers.
@@ -153,7 +154,9 @@ fn banned_crates_are_not_used() {
 fn dependencies_are_used() {
     let mut violations = Vec::new();
     for member in metadata().workspace_packages().into_iter().filter(|member| !is_empty(member)) {
-        for dependency in member.dependencies.iter().filter(|one| !is_used(member, one)) {
+        for dependency in
+            member.dependencies.iter().filter(|one| one.name != features::CRATE && !is_used(member, one))
+        {
             let edge = format!("{} -> {}", member.name, dependency.name);
             violations.push((edge, "no source file uses it".into()));
         }

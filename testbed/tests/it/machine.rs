@@ -1,4 +1,4 @@
-//! The real machine that `testbed/test` prepares, for tests called `real_...`.
+//! The real machine that `testbed/test --machine` prepares, for tests called `real_...`.
 //!
 //! These tests are marked `#[ignore]`, and fail if they are run without that machine.
 

@@ -1,6 +1,6 @@
 //! Conventions of the repository, and end-to-end tests of the product.
 //!
-//! Tests called `real_...` need the real machine that `testbed/test` prepares and describes in `HEARTH_TEST_*`.
+//! Tests called `real_...` need the real machine that `testbed/test --machine` prepares and describes in `HEARTH_TEST_*`.
 
 #![forbid(unsafe_code)]
 #![expect(clippy::unwrap_used, clippy::panic, reason = "this crate contains only tests")]
@@ -14,6 +14,7 @@ mod real_freeze;
 mod third_party_controller;
 
 mod advice;
+mod features;
 mod floor_plan;
 mod layering;
 mod licences;

@@ -54,11 +54,12 @@ fn hearth_words(line: &str) -> Option<Vec<String>> {
 #[test]
 fn commands_are_accepted_by_the_parser() {
     let (mut violations, mut count) = (Vec::new(), 0);
+    let mut command = hearth_cli::command();
     for page in pages() {
         let mut check = |line: &str, is_allowed: fn(ErrorKind) -> bool| {
             let Some(words) = hearth_words(line) else { return };
             count += 1;
-            match hearth_cli::command().try_get_matches_from(words) {
+            match command.try_get_matches_from_mut(words) {
                 Err(error) if error.use_stderr() && !is_allowed(error.kind()) => {
                     violations.push((format!("{}: {line}", page.path), error.kind().to_string()));
                 }

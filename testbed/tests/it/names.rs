@@ -155,10 +155,11 @@ fn wording_is_standard_english() {
 /// Each banned word of a file, with its lines.
 fn banned_words(file: &File) -> Vec<(String, String)> {
     let mut lines: BTreeMap<usize, Vec<String>> = BTreeMap::new();
+    let patterns = Vec::from_iter(BANNED_WORDS.iter().map(|(banned, _)| format!(" {banned} ")));
     for (number, line) in (1..).zip(file.text.lines()) {
         let words = words(line);
-        for (index, (banned, _)) in BANNED_WORDS.iter().enumerate() {
-            if words.contains(&format!(" {banned} ")) {
+        for (index, pattern) in patterns.iter().enumerate() {
+            if words.contains(pattern) {
                 lines.entry(index).or_default().push(number.to_string());
             }
         }

@@ -124,7 +124,7 @@ fn string_indexes_do_not_increase() {
     );
 }
 
-/// A plain `cargo test` must stay quick and need nothing but Rust. `testbed/test` runs the ignored tests.
+/// A plain `cargo test` must stay quick and need nothing but Rust. `testbed/test --all` runs the ignored tests.
 #[test]
 fn plain_run_skips_long_and_real_tests() {
     let mut violations = Vec::new();

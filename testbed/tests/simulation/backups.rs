@@ -331,8 +331,7 @@ fn long_cancelled_restore_leaves_one_version_running() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_copy_has_old_state_but_no_grants_and_no_files() {
+fn copy_has_old_state_but_no_grants_and_no_files() {
     let mut simulation = changed_home(48);
     let running = all_containers(&simulation.machine);
     succeed(&mut simulation, &restore("beside", json!({ "item": "app/ledger", "as": "old" })));

@@ -121,8 +121,7 @@ fn failed_update_that_adds_a_volume_returns_the_files() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_files_survive_a_crash_at_any_point() {
+fn files_survive_a_crash_at_any_point() {
     let mut base = with_photo(4, &json!({}));
     let crashes = for_each_crash(&mut base, &Change::apply(changed()), |crash| {
         let CrashPoint { mut simulation, after, .. } = crash;
@@ -152,8 +151,7 @@ fn container_stays_and_can_be_stopped_while_saving_fails() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_container_does_not_start_without_its_files() {
+fn container_does_not_start_without_its_files() {
     for fail_call in [|op| op == Op::RestoreLayer, |op| op == Op::ListSavedLayers] {
         let mut simulation = with_photo(6, &json!({}));
         expect_photo_after(&mut simulation, |it| {
@@ -182,8 +180,7 @@ fn older_agent_keeps_its_container_running() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_files_without_a_place_are_kept_and_reported() {
+fn files_without_a_place_are_kept_and_reported() {
     for (service, fields) in [("web", json!({ "read_only": true })), ("renamed", json!({}))] {
         let mut simulation = with_photo(8, &json!({}));
         apply(&mut simulation, &wiki_with(service, &fields));

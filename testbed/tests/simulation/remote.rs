@@ -322,8 +322,7 @@ fn each_login_server_needs_an_approval_and_a_sign_in() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_pause_does_not_delay_turning_tailscale_off() {
+fn pause_does_not_delay_turning_tailscale_off() {
     let mut simulation = home(111);
     simulation.apply(&object("RemoteAccess", "home", &json!({ "wireguard": {}, "tailscale": {} })));
     simulation.wait(MOMENT).unwrap();

@@ -116,8 +116,7 @@ fn replicas_follow_scale_secret_state_and_updates() {
 
 /// Email is the only permission that replicas can have.
 #[test]
-#[ignore = "long"]
-fn long_pause_does_not_keep_replicas_with_a_revoked_grant() {
+fn pause_does_not_keep_replicas_with_a_revoked_grant() {
     let mut simulation = home(8, &[]);
     let mailer = |mail: bool| {
         with(sender("pages", &json!({ "mail": mail, "lan": true })), &json!({ "node": "Any", "replicas": 2 }))
@@ -223,8 +222,7 @@ fn long_excluded_machine_leaves_swarm_and_can_return() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_pause_does_not_delay_excluding_a_machine() {
+fn pause_does_not_delay_excluding_a_machine() {
     let mut simulation = approved_home(9, NEAR_ADDRESS);
     connect_worker(&mut simulation);
     pause_namespace(&mut simulation, "system", true);

@@ -156,8 +156,7 @@ fn pass_minutes(simulation: &mut hearth_simulation::Simulation, minutes: u64) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_server_rebuilds_indexes_only_for_another_base() {
+fn server_rebuilds_indexes_only_for_another_base() {
     let mut simulation = home_on_debian_12();
     simulation
         .machine

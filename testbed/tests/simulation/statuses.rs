@@ -67,14 +67,12 @@ fn run_random(seed: u64) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_statuses_are_true_after_pauses_and_rollbacks() {
+fn statuses_are_true_after_pauses_and_rollbacks() {
     run(0, &script::known_combinations());
 }
 
 #[test]
-#[ignore = "long"]
-fn long_statuses_are_true_after_overlapping_operations() {
+fn statuses_are_true_after_overlapping_operations() {
     run(18, &script::known_overlaps());
 }
 

@@ -41,8 +41,7 @@ fn run(seed: u64, scenario: &Scenario, episodes: &[(Episode, u64)]) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_jobs_catch_up_after_a_night_off_and_a_wrong_date() {
+fn jobs_catch_up_after_a_night_off_and_a_wrong_date() {
     let scenario = Scenario::load();
     run(1, &scenario, &scenario.parse_episodes(&scenario.short_run));
 }

@@ -104,7 +104,7 @@ test('two tasks take their approvals inside, with one password', async ({ ownHom
   expect(JSON.stringify(stored)).not.toContain(PASSWORD);
 });
 
-test('the password is asked for again when its window ends', { tag: '@long' }, async ({ ownHome }) => {
+test('the password is asked for again when its window ends', async ({ ownHome }) => {
   const { page } = await ownHome();
   const agent = await standInForAgent(page);
   const approveOnce = async (asksPassword: boolean, why: string) => {

@@ -5,7 +5,9 @@ import { defined, firstClause, fixTitle, serverText, startingWith, t } from './t
 
 const COMPOSE = `services:\n  notes:\n    image: joplin/server:3\n    ports: ["22300:22300"]\n    environment: { TOKEN: "\${TOKEN}" }\n`;
 
-test('Home says what needs a person, and one click explains it', async ({ page }) => {
+const SAMPLE = { tag: '@sample' };
+
+test('Home says what needs a person, and one click explains it', SAMPLE, async ({ page }) => {
   await page.goto('/');
   await expect(page.getByRole('heading', { level: 1 })).toContainText(t.pages.health.needed(2).replace(/^\S+/, ''));
   await page
@@ -56,7 +58,7 @@ test('an app is installed from a pasted file, stopped, and removed', async ({ pa
   await expect(page.getByRole('heading', { name: t.add.removed.title })).toBeInViewport();
 });
 
-test('an app of the Store is found, installed, and shows its first password', async ({ page }) => {
+test('an app of the Store is found, installed, and shows its first password', SAMPLE, async ({ page }) => {
   await page.goto('/store');
   await page.getByRole('button', { name: defined(t.add.categories.Games) }).click();
   await expect(page.getByRole('button', { name: startingWith(t.add.install) })).toHaveCount(1);
@@ -70,7 +72,7 @@ test('an app of the Store is found, installed, and shows its first password', as
   await expect(page.getByRole('button', { name: t.home.moreFor('qBittorrent') })).toBeVisible();
 });
 
-test('a changed setting shows its effects, is saved, and is put back', async ({ page }) => {
+test('a changed setting shows its effects, is saved, and is put back', SAMPLE, async ({ page }) => {
   await page.goto('/apps/household/mealie/configuration');
   await showRareSettings(page);
   await page.getByLabel(t.configuration.form.memory).selectOption('1Gi');

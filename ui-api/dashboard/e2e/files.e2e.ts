@@ -37,7 +37,7 @@ async function openOwnFolder(page: Page): Promise<void> {
   await expect(page.getByText(t.files.empty)).toBeVisible();
 }
 
-test('an admin opens a folder, fills it and tidies it', async ({ ownHome, newUser }) => {
+test('an admin opens a folder, fills it and tidies it', { tag: '@sample' }, async ({ ownHome, newUser }) => {
   const page = await newUser((await ownHome()).server, 'anna', 'Admin');
   await link(page, t.home.files.action).click();
   await button(page, t.shares.names.photos).click();

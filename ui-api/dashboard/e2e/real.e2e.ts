@@ -16,6 +16,7 @@ const test = shared.extend<object, { machine: RealMachine }>({
   },
 });
 const REAL = { tag: '@real' };
+const SAMPLE = { tag: ['@real', '@sample'] };
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
 
 const CASAOS_FILE = `name: diary
@@ -49,7 +50,7 @@ async function expectToServe(tab: Page, url: string, text: string): Promise<void
   }).toPass({ intervals: [300], timeout: 60_000 });
 }
 
-test('install, break, explain, repair, update, put back, remove', REAL, async ({ page, machine }) => {
+test('install, break, explain, repair, update, put back, remove', SAMPLE, async ({ page, machine }) => {
   const link = (name: string) => page.getByRole('link', { name, exact: true });
   const button = (name: string) => page.getByRole('button', { name }).first();
   const confirm = (name: string) => page.getByRole('dialog').getByRole('button', { name }).click();

@@ -9,10 +9,7 @@ async function search(page: Page, words: string): Promise<void> {
   await page.getByRole('dialog').getByRole('textbox').fill(words);
 }
 
-test('a member finds their files, and only the pages that they may visit', { tag: '@long' }, async ({
-  ownHome,
-  newUser,
-}) => {
+test('a member finds their files, and only the pages that they may visit', async ({ ownHome, newUser }) => {
   const { server } = await ownHome();
   const page = await newUser(server, 'ben');
   await page.goto('/files');

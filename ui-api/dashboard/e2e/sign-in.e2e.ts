@@ -29,7 +29,10 @@ async function signOut(page: Page): Promise<void> {
   await loaded;
 }
 
-test('the first admin uses the setup code, and then signs in with the password', async ({ browser, ownHome }) => {
+test('the first admin uses the setup code, and then signs in with the password', { tag: '@sample' }, async ({
+  browser,
+  ownHome,
+}) => {
   const { server } = await ownHome();
   const page = await (await newDevice(browser, server.url, 'en-US', 'America/New_York')).newPage();
   await page.goto('/account');

@@ -244,8 +244,7 @@ fn lists_quote_no_secret() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_list_keeps_its_advice() {
+fn shortened_list_keeps_its_advice() {
     let variables: Vec<String> = (10..99).map(|n| format!("PEER_{n}=pi{n}.anna.org")).collect();
     let notes = notes(&one_service(&format!("environment: {variables:?}")), &[]);
     assert!(notes.contains(" more; replace") && notes.contains("for this app\n"), "{notes}");

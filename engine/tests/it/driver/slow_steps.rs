@@ -198,8 +198,7 @@ async fn step_can_have_longer_timeout() {
 }
 
 #[tokio::test]
-#[ignore = "long"]
-async fn long_orphan_removal_does_not_delay_repairs() {
+async fn slow_orphan_removal_does_not_delay_repairs() {
     let engine = TestEngine::new().await;
     engine.test.lamp("a", json!({"color": "red"})).await;
     engine.settle().await;

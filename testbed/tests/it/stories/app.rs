@@ -2,13 +2,7 @@
 
 use serde_json::json;
 
-use crate::test_server::{TestServer, app, on_fake, on_real, sample_services};
-
-#[test]
-#[ignore = "long"]
-fn long_fake_services_start_in_order_and_job_runs_once() {
-    on_fake(services_start_in_order_and_job_runs_once);
-}
+use crate::test_server::{TestServer, app, on_real, sample_services};
 
 #[test]
 #[ignore = "long, and needs the real machine"]

@@ -66,8 +66,7 @@ async fn restore_over_found_data(server: &TestServer) -> &'static str {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_fixes_for_found_data_choose_the_data_of_the_app() {
+fn fixes_for_found_data_choose_the_data_of_the_app() {
     for (fix, note) in [("UseFoundData", "found"), ("KeepRestoredData", "restored")] {
         on_fake(async |server: &TestServer| {
             let snapshot = restore_over_found_data(server).await;

@@ -41,8 +41,7 @@ async fn twelve_apps_are_deleted_without_confirmation(server: &TestServer) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_fake_apps_missing_in_older_store_keep_running() {
+fn fake_apps_missing_in_older_store_keep_running() {
     on_fake(apps_missing_in_older_store_keep_running);
 }
 

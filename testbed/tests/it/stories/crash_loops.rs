@@ -151,12 +151,6 @@ async fn recovered_crash_loop_ends_after_five_minutes(server: &TestServer) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_fake_completed_job_is_not_repeated() {
-    on_fake(completed_job_is_not_repeated);
-}
-
-#[test]
 #[ignore = "long, and needs the real machine"]
 fn long_real_completed_job_is_not_repeated() {
     on_real(completed_job_is_not_repeated);

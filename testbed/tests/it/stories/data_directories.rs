@@ -9,8 +9,7 @@ use serde_json::{Value, json};
 use crate::test_server::{TestServer, app, on_fake, on_real};
 
 #[test]
-#[ignore = "long"]
-fn long_fake_changed_volume_mode_is_restored() {
+fn fake_changed_volume_mode_is_restored() {
     on_fake(changed_volume_mode_is_restored);
 }
 
@@ -53,8 +52,7 @@ async fn changed_volume_mode_is_restored(server: &TestServer) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_fake_copied_data_directory_is_mounted() {
+fn fake_copied_data_directory_is_mounted() {
     on_fake(copied_data_directory_is_mounted);
 }
 
@@ -107,12 +105,6 @@ fn fake_unknown_user_is_reported_with_fix() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_fake_missing_data_prevents_container_start() {
-    on_fake(missing_data_prevents_container_start);
-}
-
-#[test]
 #[ignore = "needs the real machine"]
 fn real_missing_data_prevents_container_start() {
     on_real(missing_data_prevents_container_start);
@@ -143,8 +135,7 @@ async fn missing_data_prevents_container_start(server: &TestServer) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_fake_symlink_instead_of_data_prevents_start() {
+fn fake_symlink_instead_of_data_prevents_start() {
     on_fake(symlink_instead_of_data_prevents_start);
 }
 

@@ -4,13 +4,7 @@ use hearth_backends::volumes::DataDirState;
 use hearth_engine::Query;
 use hearth_engine::store::ChangeKind;
 
-use crate::test_server::{TestServer, app, on_fake, on_real, sample_services};
-
-#[test]
-#[ignore = "long"]
-fn long_fake_deleted_app_keeps_data_unless_policy_is_delete() {
-    on_fake(deleted_app_keeps_data_unless_policy_is_delete);
-}
+use crate::test_server::{TestServer, app, on_real, sample_services};
 
 #[test]
 #[ignore = "needs the real machine"]
@@ -55,12 +49,6 @@ async fn deleted_app_keeps_data_unless_policy_is_delete(server: &TestServer) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_fake_foreground_deletion_removes_app_last() {
-    on_fake(foreground_deletion_removes_app_last);
-}
-
-#[test]
 #[ignore = "long, and needs the real machine"]
 fn long_real_foreground_deletion_removes_app_last() {
     on_real(foreground_deletion_removes_app_last);
@@ -82,12 +70,6 @@ async fn foreground_deletion_removes_app_last(server: &TestServer) {
     for kind in ["Container", "Network", "Volume", "Route", "Revision"] {
         assert!(deleted.iter().any(|other| other == kind), "{kind}: {deleted:?}");
     }
-}
-
-#[test]
-#[ignore = "long"]
-fn long_fake_orphaned_app_resources_keep_running() {
-    on_fake(orphaned_app_resources_keep_running);
 }
 
 #[test]

@@ -7,12 +7,6 @@ use serde_json::json;
 use crate::test_server::{ContainerChange, TestServer, on_fake, on_real, web_app};
 
 #[test]
-#[ignore = "long"]
-fn long_fake_reported_volume_change_is_reverted_or_accepted() {
-    on_fake(reported_volume_change_is_reverted_or_accepted);
-}
-
-#[test]
 #[ignore = "needs the real machine"]
 fn real_reported_volume_change_is_reverted_or_accepted() {
     on_real(reported_volume_change_is_reverted_or_accepted);
@@ -102,12 +96,6 @@ async fn reported_volume_change_is_reverted_or_accepted(server: &TestServer) {
     server.wait_for_summary("Volume", "shelf", "Ready").await;
     server.wait_until_idle().await;
     assert_eq!((mode().await, &server.get("Volume", "shelf")["spec"]["mode"]), (0o711, &json!("0711")));
-}
-
-#[test]
-#[ignore = "long"]
-fn long_fake_added_variable_of_app_container_cannot_be_kept() {
-    on_fake(added_variable_of_app_container_cannot_be_kept);
 }
 
 #[test]

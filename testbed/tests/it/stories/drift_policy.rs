@@ -3,13 +3,7 @@
 use hearth_backends::volumes::{DataDir, DataDirState};
 use serde_json::{Value, json};
 
-use crate::test_server::{ContainerChange, TestServer, on_fake, on_real, web_app};
-
-#[test]
-#[ignore = "long"]
-fn long_fake_drift_policy_decides_between_repair_and_report() {
-    on_fake(drift_policy_decides_between_repair_and_report);
-}
+use crate::test_server::{ContainerChange, TestServer, on_real, web_app};
 
 #[test]
 #[ignore = "long, and needs the real machine"]

@@ -3,13 +3,7 @@
 use hearth_engine::Query;
 use hearth_kinds::Container;
 
-use crate::test_server::{TestServer, app, on_fake, on_real, sample_services, web_app};
-
-#[test]
-#[ignore = "long"]
-fn long_fake_idle_server_writes_nothing() {
-    on_fake(idle_server_writes_nothing);
-}
+use crate::test_server::{TestServer, app, on_real, sample_services, web_app};
 
 #[test]
 #[ignore = "long, and needs the real machine"]

@@ -12,12 +12,6 @@ use hearth_meta::labels;
 use crate::test_server::{ContainerChange, TestServer, app, on_fake, on_real, sample_services, web_app};
 
 #[test]
-#[ignore = "long"]
-fn long_fake_stopped_or_removed_container_is_restored() {
-    on_fake(stopped_or_removed_container_is_restored);
-}
-
-#[test]
 #[ignore = "long, and needs the real machine"]
 fn long_real_stopped_or_removed_container_is_restored() {
     on_real(stopped_or_removed_container_is_restored);
@@ -55,12 +49,6 @@ async fn stopped_or_removed_container_is_restored(server: &TestServer) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_fake_crashed_process_is_restarted_by_docker_only() {
-    on_fake(crashed_process_is_restarted_by_docker_only);
-}
-
-#[test]
 #[ignore = "long, and needs the real machine"]
 fn long_real_crashed_process_is_restarted_by_docker_only() {
     on_real(crashed_process_is_restarted_by_docker_only);
@@ -85,12 +73,6 @@ async fn crashed_process_is_restarted_by_docker_only(server: &TestServer) {
         starts,
         "only Docker restarts the container"
     );
-}
-
-#[test]
-#[ignore = "long"]
-fn long_fake_disconnected_networks_are_restored() {
-    on_fake(disconnected_networks_are_restored);
 }
 
 #[test]
@@ -163,8 +145,7 @@ async fn explains_disconnected_networks(server: &TestServer) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_fake_extra_network_is_disconnected() {
+fn fake_extra_network_is_disconnected() {
     on_fake(extra_network_is_disconnected);
 }
 
@@ -234,12 +215,6 @@ async fn create_unmanaged_network(server: &TestServer, number: usize) -> String 
     };
     server.backends.networks.create(&new).await.unwrap();
     name
-}
-
-#[test]
-#[ignore = "long"]
-fn long_fake_container_recreated_with_changes_is_replaced() {
-    on_fake(container_recreated_with_changes_is_replaced);
 }
 
 #[test]

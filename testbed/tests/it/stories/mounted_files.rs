@@ -2,17 +2,11 @@
 
 use serde_json::{Value, json};
 
-use crate::test_server::{TestServer, app, door_secret, on_fake, on_real};
+use crate::test_server::{TestServer, app, door_secret, on_real};
 
 /// Texts that occur nowhere else.
 const FIRST: &str = "open-sesame-41d0";
 const SECOND: &str = "close-sesame-58ee";
-
-#[test]
-#[ignore = "long"]
-fn long_fake_changed_configs_and_secrets_recreate_containers() {
-    on_fake(changed_configs_and_secrets_recreate_containers);
-}
 
 #[test]
 #[ignore = "needs the real machine"]

@@ -2,13 +2,7 @@
 
 use hearth_backends::containers::ObservedContainer;
 
-use crate::test_server::{TestServer, on_fake, on_real, web_app};
-
-#[test]
-#[ignore = "long"]
-fn long_fake_paused_server_repairs_nothing_until_pause_ends() {
-    on_fake(paused_server_repairs_nothing_until_pause_ends);
-}
+use crate::test_server::{TestServer, on_real, web_app};
 
 #[test]
 #[ignore = "long, and needs the real machine"]

@@ -10,8 +10,7 @@ use serde_json::json;
 use crate::test_server::{TestServer, on_fake, on_real, web_app};
 
 #[test]
-#[ignore = "long"]
-fn long_fake_edited_proxy_config_is_restored() {
+fn fake_edited_proxy_config_is_restored() {
     on_fake(edited_proxy_config_is_restored);
 }
 
@@ -80,12 +79,6 @@ async fn wait_until_restored(server: &TestServer, reason: &str, before: i64) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_fake_removed_proxy_is_recreated_with_all_routes() {
-    on_fake(removed_proxy_is_recreated_with_all_routes);
-}
-
-#[test]
 #[ignore = "long, and needs the real machine"]
 fn long_real_removed_proxy_is_recreated_with_all_routes() {
     on_real(removed_proxy_is_recreated_with_all_routes);
@@ -110,12 +103,6 @@ async fn removed_proxy_is_recreated_with_all_routes(server: &TestServer) {
     assert_eq!(server.container_id("page-web").await, app);
     assert_eq!(server.count_events("Route", "page", "Drifted", "").await, 0, "nobody changed the route");
     assert_eq!(server.get_page("nobody").await.status, 404);
-}
-
-#[test]
-#[ignore = "long"]
-fn long_fake_everything_returns_after_networks_were_pruned() {
-    on_fake(everything_returns_after_networks_were_pruned);
 }
 
 #[test]

@@ -2,13 +2,7 @@
 
 use hearth_engine::Query;
 
-use crate::test_server::{TestServer, app, on_fake, on_real, sample_services};
-
-#[test]
-#[ignore = "long"]
-fn long_fake_killed_server_resumes_install_without_duplicates() {
-    on_fake(killed_server_resumes_install_without_duplicates);
-}
+use crate::test_server::{TestServer, app, on_real, sample_services};
 
 #[test]
 #[ignore = "needs the real machine"]

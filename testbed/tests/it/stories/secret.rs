@@ -4,17 +4,11 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
-use crate::test_server::{TestServer, door_secret, on_fake, on_real, web_app};
+use crate::test_server::{TestServer, door_secret, on_real, web_app};
 
 /// Texts that occur nowhere else.
 const FIRST: &str = "open-sesame-7c1f";
 const SECOND: &str = "close-sesame-93ab";
-
-#[test]
-#[ignore = "long"]
-fn long_fake_changed_secret_replaces_containers_and_never_leaks() {
-    on_fake(changed_secret_replaces_containers_and_never_leaks);
-}
 
 #[test]
 #[ignore = "needs the real machine"]

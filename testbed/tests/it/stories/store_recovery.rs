@@ -93,12 +93,6 @@ async fn accept_and_assert_unchanged(server: &TestServer, before: &SampleApp, ca
 }
 
 #[test]
-#[ignore = "long"]
-fn long_fake_lost_store_is_rebuilt_without_new_containers() {
-    on_fake(lost_store_is_rebuilt_without_new_containers);
-}
-
-#[test]
 #[ignore = "needs the real machine"]
 fn real_lost_store_is_rebuilt_without_new_containers() {
     on_real(lost_store_is_rebuilt_without_new_containers);
@@ -171,8 +165,7 @@ async fn lost_store_is_rebuilt_without_new_containers(server: &TestServer) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_fake_older_store_changes_nothing_until_accepted() {
+fn fake_older_store_changes_nothing_until_accepted() {
     on_fake(older_store_changes_nothing_until_accepted);
 }
 
@@ -251,8 +244,7 @@ async fn new_store_adopts_existing_apps_on_request(server: &TestServer) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_fake_foreign_store_changes_nothing() {
+fn fake_foreign_store_changes_nothing() {
     on_fake(foreign_store_changes_nothing);
 }
 
@@ -264,6 +256,7 @@ fn long_real_foreign_store_changes_nothing() {
 
 async fn foreign_store_changes_nothing(server: &TestServer) {
     server.install(&app("trio", &sample_services(server).await)).await;
+    server.wait_until_settled().await;
     let before = observe_sample_app(server).await;
     server.stop().await;
     let other = PathBuf::from(server.write_file("other", "")).with_extension("store");

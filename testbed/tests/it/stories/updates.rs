@@ -12,12 +12,6 @@ mod random_kills;
 mod transactions;
 
 #[test]
-#[ignore = "long"]
-fn long_fake_changed_environment_recreates_one_container() {
-    on_fake(changed_environment_recreates_one_container);
-}
-
-#[test]
 #[ignore = "needs the real machine"]
 fn real_changed_environment_recreates_one_container() {
     on_real(changed_environment_recreates_one_container);
@@ -89,12 +83,6 @@ async fn removed_service_is_deleted_and_keeps_data(server: &TestServer) {
     assert_eq!(server.data_dir_state(&data_dir).await, DataDirState::Present(before));
     assert_eq!(rows(), born);
     server.wait_for_summary("Volume", "trio-rows", "Ready").await;
-}
-
-#[test]
-#[ignore = "long"]
-fn long_fake_stopped_app_shows_status_page_and_starts_again() {
-    on_fake(stopped_app_shows_status_page_and_starts_again);
 }
 
 #[test]

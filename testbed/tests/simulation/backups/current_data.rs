@@ -77,8 +77,7 @@ fn future_dated_backup_never_wins_and_is_reported() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_future_dated_backup_of_earlier_release_never_wins() {
+fn future_dated_backup_of_earlier_release_never_wins() {
     let mut simulation = home(Simulation::new(92));
     back_up(&mut simulation, "first");
     back_up(&mut simulation, "second");
@@ -93,8 +92,7 @@ fn long_future_dated_backup_of_earlier_release_never_wins() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_slow_clock_stops_neither_restores_nor_the_schedule() {
+fn slow_clock_stops_neither_restores_nor_the_schedule() {
     let mut simulation = home(Simulation::new(93));
     back_up(&mut simulation, "first");
     back_up(&mut simulation, "second");
@@ -154,8 +152,7 @@ fn backup_does_not_cover_a_swapped_drive() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_backup_covers_moved_data_but_no_new_directory() {
+fn backup_covers_moved_data_but_no_new_directory() {
     let place_folder = |simulation: &mut Running, spec: Value| {
         simulation.apply(&object("Folder", "photos", &spec)).unwrap();
         simulation.settle_for(PAUSE).unwrap();

@@ -118,8 +118,7 @@ fn app_starts_again_if_target_fails_while_it_is_stopped() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_app_that_was_installed_again_gets_its_old_password() {
+fn app_that_was_installed_again_gets_its_old_password() {
     let mut simulation = Simulation::new(54);
     simulation.start();
     for object in [secret("sesame"), shop("shop", "1"), super::target()] {

@@ -100,8 +100,7 @@ fn cut_off_at(simulation: &mut Simulation, run: &Value, work: &'static str) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_joined_app_is_restored_copied_and_tested() {
+fn joined_app_is_restored_copied_and_tested() {
     let mut simulation = home(71, &[]);
     succeed(&mut simulation, &restore("copy", json!({ "item": "app/ledger", "as": "copy" })));
     assert_eq!(read_state(&simulation, "copy"), ("saved".into(), OLD));
@@ -113,8 +112,7 @@ fn long_joined_app_is_restored_copied_and_tested() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_machine_that_is_cut_off_fails_only_its_items() {
+fn machine_that_is_cut_off_fails_only_its_items() {
     let mut simulation = home(72, &[page("wiki"), object("Folder", "films", &json!({ "node": "attic" }))]);
     cut_off_at(&mut simulation, &backup("second"), "copy");
     Running::wait(&mut simulation, Duration::from_mins(1)).unwrap();

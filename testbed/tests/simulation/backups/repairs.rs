@@ -121,8 +121,7 @@ fn repair_precedes_clients_after_rollback_and_restore() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_repair_hook_precedes_clients_on_a_new_machine() {
+fn repair_hook_precedes_clients_on_a_new_machine() {
     let hooks = json!([{ "on": "repair", "service": "web", "command": ["repair"] }]);
     let app = with(manifest("registry.home/web:1"), &json!({ "hooks": hooks }));
     let mut new = open_backups_of(&home(Simulation::split(2), &app));
@@ -130,8 +129,7 @@ fn long_repair_hook_precedes_clients_on_a_new_machine() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_failed_repair_keeps_app_stopped_until_it_succeeds() {
+fn failed_repair_keeps_app_stopped_until_it_succeeds() {
     let mut simulation = home(Simulation::new(3), &manifest(NEXTCLOUD));
     let undo = update(&mut simulation);
     end_repair(&simulation, 1, 1);
@@ -195,8 +193,7 @@ fn restored_directory_or_state_is_repaired_a_file_is_not() {
 
 /// The restore marks and releases the folder by itself, however quickly it ends.
 #[test]
-#[ignore = "long"]
-fn long_folder_restored_under_stopped_app_makes_repair_due() {
+fn folder_restored_under_stopped_app_makes_repair_due() {
     let mut simulation = home(Simulation::new(5), &manifest(SYNCTHING));
     simulation.apply(&with(manifest(SYNCTHING), &json!({ "state": "Stopped" })));
     wait_until(&mut simulation, "the stop", |it| status(it, "App", "sync")["reason"] == "Stopped");

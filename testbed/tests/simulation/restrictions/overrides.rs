@@ -68,8 +68,7 @@ fn restrict_declared_objects(reach: &str, is_selected: fn(&str) -> bool) {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_files_revert_no_restriction() {
+fn files_revert_no_restriction() {
     restrict_declared_objects("Home", |_| true);
 }
 

@@ -63,8 +63,7 @@ fn old_manifest_does_not_run_on_migrated_data() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_older_store_does_not_run_old_code_on_migrated_data() {
+fn older_store_does_not_run_old_code_on_migrated_data() {
     for_each_seed(&[3, 4, 5, 6], |seed| {
         let (mut simulation, ledger) = installed(seed);
         let backup = simulation.fork(seed);
@@ -81,8 +80,7 @@ fn long_older_store_does_not_run_old_code_on_migrated_data() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_added_service_that_destroys_data_is_rolled_back() {
+fn added_service_that_destroys_data_is_rolled_back() {
     let (mut simulation, ledger) = installed(SEED);
     let mut more = services(OLD);
     more["tool"] = more["db"].clone();
@@ -112,8 +110,7 @@ fn service_added_again_with_other_image_is_rolled_back() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_state_that_new_version_calls_cache_is_restored() {
+fn state_that_new_version_calls_cache_is_restored() {
     let (mut simulation, ledger) = installed(SEED);
     let mut app = manifest(BROKEN);
     app["spec"]["data"].as_array_mut().unwrap().push(json!({ "path": "./rows", "class": "Cache" }));
@@ -163,8 +160,7 @@ fn version_without_health_check_that_exits_is_rolled_back() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_retry_runs_migration_again_on_restored_data() {
+fn retry_runs_migration_again_on_restored_data() {
     let (mut simulation, ledger) = installed(SEED);
     simulation.machine.set_behaviour(&image("web", NEW), Behaviour::Unhealthy);
     leads_to(&mut simulation, &ledger, &manifest(NEW), OLD);
@@ -175,8 +171,7 @@ fn long_retry_runs_migration_again_on_restored_data() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_stopped_app_is_protected_when_started_weeks_later() {
+fn stopped_app_is_protected_when_started_weeks_later() {
     let (mut simulation, ledger) = installed(SEED);
     simulation.apply(&with(manifest(BROKEN), &json!({ "state": "Stopped" })));
     simulation.settle_for(QUIET).unwrap();
@@ -218,8 +213,7 @@ fn rollback_that_cannot_write_leaves_app_running() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_rollback_to_damaged_snapshot_leaves_app_running() {
+fn rollback_to_damaged_snapshot_leaves_app_running() {
     let (mut simulation, ledger) = updated();
     simulation.machine.damage_snapshots();
     let undo = undo(&simulation);

@@ -46,8 +46,7 @@ fn held_version(simulation: &Simulation) -> Value {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_edits_reach_app_after_undo_cancel_or_skip() {
+fn edits_reach_app_after_undo_cancel_or_skip() {
     for (version, seconds) in [(NEW, None), (BROKEN, Some(30)), (BROKEN, None)] {
         let (mut simulation, ledger) = held(version, seconds);
         let rollback = last_update(&simulation)["startedAt"].take();

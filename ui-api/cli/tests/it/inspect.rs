@@ -73,8 +73,7 @@ async fn why_finds_root_cause_and_suggests_fix() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "long"]
-async fn long_cause_is_printed_once_and_fits_the_terminal() {
+async fn lengthy_cause_is_printed_once_and_fits_the_terminal() {
     let server = app_without_data().await;
     let cause = format!("Pull image failed: {}", ["no such host"; 20].join(", "));
     for (kind, name, message) in [

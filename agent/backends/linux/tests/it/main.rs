@@ -1,4 +1,4 @@
-//! Tests of the Linux backends. Those in the `real_` modules need root and the programs that `testbed/test` installs.
+//! Tests of the Linux backends. Those in the `real_` modules need root and the programs of `testbed/test --machine`.
 
 #[cfg(test)]
 mod real_accounts;

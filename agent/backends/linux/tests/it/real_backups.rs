@@ -1,4 +1,4 @@
-//! Backups with the real restic. They need root for their mounts, and the programs that `testbed/test` provides.
+//! Backups with the real restic. They need root for their mounts, and the programs of `testbed/test --machine`.
 #![allow(
     clippy::disallowed_methods,
     reason = "the tests change the machine as a user would, and start servers"

@@ -247,8 +247,8 @@ async fn long_repairs_configuration_and_keeps_that_of_others() {
 }
 
 #[tokio::test]
-#[ignore = "long, and needs the real machine"]
-async fn long_open_session_keeps_working_and_gets_new_rights() {
+#[ignore = "needs the real machine"]
+async fn open_session_keeps_working_and_gets_new_rights() {
     if !private_host::enter(&["--smbd"]) {
         return;
     }

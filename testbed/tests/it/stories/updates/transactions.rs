@@ -107,8 +107,8 @@ fn real_unhealthy_version_is_rolled_back_with_its_data() {
 }
 
 #[test]
-#[ignore = "long, and needs the real machine"]
-fn long_real_granted_port_opens_only_for_a_healthy_version() {
+#[ignore = "needs the real machine"]
+fn real_granted_port_opens_only_for_a_healthy_version() {
     on_real(async |server| {
         let port = free_port();
         let with_port = async |tag| {

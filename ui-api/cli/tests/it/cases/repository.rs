@@ -88,8 +88,7 @@ async fn workflow_of_example_reports_effects() {
 }
 
 #[tokio::test]
-#[ignore = "long"]
-async fn long_changed_ciphertext_recreates_its_containers() {
+async fn changed_ciphertext_recreates_its_containers() {
     let changed = (
         "apps/news/secret.sops.yaml",
         "admin-password: ENC[AES256_GCM,data:",

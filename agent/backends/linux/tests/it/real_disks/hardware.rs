@@ -76,8 +76,8 @@ async fn paths_in_statuses_lead_to_all_their_drives() {
 }
 
 #[tokio::test]
-#[ignore = "long, and needs the real machine"]
-async fn long_other_partition_of_the_data_drive_is_the_same_drive() {
+#[ignore = "needs the real machine"]
+async fn other_partition_of_the_data_drive_is_the_same_drive() {
     let Some(mut fixture) = Fixture::new() else { return };
     let drive = fixture.plug_in();
     // The data is in a subvolume, and its last mount is another one, as in the agent's sandbox.

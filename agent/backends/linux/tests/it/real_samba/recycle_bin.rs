@@ -63,8 +63,8 @@ async fn deleted_file_can_be_restored_for_30_days() {
 }
 
 #[tokio::test]
-#[ignore = "long, and needs the real machine"]
-async fn long_earlier_deletion_does_not_make_samba_skip_the_bin() {
+#[ignore = "needs the real machine"]
+async fn earlier_deletion_does_not_make_samba_skip_the_bin() {
     if !private_host::enter(&["--smbd"]) {
         return;
     }
