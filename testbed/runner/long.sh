@@ -26,6 +26,8 @@ run_part() {
         note "it has passed for this commit"
         return
     fi
+    # A part that has passed for another commit starts over.
+    [ ! -e "$RUN_DIR/results/$PART/finished" ] || RESUME=
     export HEARTH_TEST_LONG=10 HEARTH_SIMULATION_MINUTES=$1
     open_results "$PART" "$(od -An -N4 -tu4 /dev/urandom | tr -d ' ')"
     # Not the exit code, which the trap sees as 0 when a signal ends the part.
@@ -53,6 +55,7 @@ run_part() {
     done
     record_check "programs and images" "${#NOT_TRIED[@]}"
     summarize long
+    touch "$RESULTS/finished"
     PART_RESULT=0
 }
 

@@ -39,7 +39,7 @@ counted() {
 # measured NAME CMD...: records the CPU time of the command and its children. The subshell has no others.
 measured() (
     TIMEFORMAT=${1//%/%%}$'\t%U\t%S' LC_NUMERIC=C
-    { time ("${@:2}") 2>&3 3>&-; } 3>&2 2>>"$RESULTS/cpu.tsv"
+    { time "${@:2}" 2>&3 3>&-; } 3>&2 2>>"$RESULTS/cpu.tsv"
 )
 
 machine_cpu_seconds() { awk '$1 == "cpu" { print int(($2 + $3 + $4 + $7 + $8) / 100) }' /proc/stat; }

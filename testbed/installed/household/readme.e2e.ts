@@ -66,8 +66,7 @@ async function followExample(server: Box): Promise<void> {
     // `diff` exits with 1 if there are differences.
     outputs.push(await follow(server, command, `${SOURCE}; set +e; trap "exit 0" EXIT; `));
   }
-  console.log(outputs.join('\n'));
-  const shown = ['Ready at http://notes.local', 'Memory limit: 256 MB → 64 MB', 'no differences', 'DriftEnded'];
+  const shown = ['Ready at http://notes.local', 'Memory limit: 256 MiB → 64 MiB', 'no differences', 'DriftEnded'];
   for (const text of [SOURCE, ...shown]) expect(README).toContain(text);
   expect(outputs.join('\n')).toMatch(new RegExp(shown.join('.*'), 's'));
 }
