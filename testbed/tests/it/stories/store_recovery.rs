@@ -58,9 +58,13 @@ fn copy_files(from: &Path, to: &Path) {
 
 /// Asserts that no container, network or directory was created, changed or removed.
 async fn assert_machine_unchanged(server: &TestServer, case: &str) {
+    assert_unchanged_except(server, &[], case).await;
+}
+
+async fn assert_unchanged_except(server: &TestServer, allowed: &[&str], case: &str) {
     // Hearth may always update its own files and the proxy's routes.
-    let is_relevant =
-        |change: &String| !["save files", "write proxy"].iter().any(|ignored| change.starts_with(ignored));
+    let ignored = [&["save files", "write proxy"], allowed].concat();
+    let is_relevant = |change: &String| !ignored.iter().any(|ignored| change.starts_with(ignored));
     let changes: Vec<String> =
         server.machine.recorded_changes().await.into_iter().filter(is_relevant).collect();
     assert_eq!(changes, Vec::<String>::new(), "{case}");
@@ -256,7 +260,6 @@ fn long_real_foreign_store_changes_nothing() {
 
 async fn foreign_store_changes_nothing(server: &TestServer) {
     server.install(&app("trio", &sample_services(server).await)).await;
-    server.wait_until_settled().await;
     let before = observe_sample_app(server).await;
     server.stop().await;
     let other = PathBuf::from(server.write_file("other", "")).with_extension("store");
@@ -285,7 +288,8 @@ async fn foreign_store_changes_nothing(server: &TestServer) {
     server.start().await;
     server.wait_until_ready("trio").await;
     server.advance_minutes(3).await;
-    assert_machine_unchanged(server, "original store").await;
+    // The firewall follows the ports of the proxy's routes, which the other store has replaced.
+    assert_unchanged_except(server, &["write lan block"], "original store").await;
     assert_eq!(observe_sample_app(server).await, before);
 }
 
