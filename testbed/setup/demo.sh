@@ -13,7 +13,8 @@ export NETWORK_POOL EDGE_HTTP_PORT EDGE_HTTPS_PORT
 # Lists the systemd units that were not running before the demo.
 STARTED_UNITS=$RUN_DIR/demo.units
 DOCKER_UNITS=(docker.socket docker.service containerd.service)
-OTHER_UNITS=(avahi-daemon.socket avahi-daemon.service smbd.service nmbd.service)
+# Samba comes first, because it would start Avahi again.
+OTHER_UNITS=(smbd.service nmbd.service avahi-daemon.socket avahi-daemon.service)
 
 # serve_hearth NAME ARGS...: starts this build with these arguments, unless it
 # already runs so. NAME is "hearth" with real backends and "fake" with fake ones.

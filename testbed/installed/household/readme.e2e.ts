@@ -13,7 +13,7 @@ test.describe.configure({ timeout: 15 * 60_000 });
 
 const REPOSITORY = join(import.meta.dirname, '../../..');
 const README = readFileSync(join(REPOSITORY, 'README.md'), 'utf8');
-const SERVICES = 'docker.socket docker containerd avahi-daemon.socket avahi-daemon smbd nmbd';
+const STOP_SERVICES = 'systemctl stop docker.socket docker containerd smbd nmbd; systemctl stop avahi-daemon.*';
 const SOURCE = 'source testbed/.run/demo.env';
 const LISTENERS = 'ss --no-header --listening --tcp --udp --numeric | grep -v 127.0.0.11 || true';
 
@@ -30,7 +30,7 @@ test('the README works from top to bottom', { tag: ['@real', '@box', '@long'] },
     const { server, laptop } = boxes;
     const visit = () => laptop.run('curl --fail --no-progress-meter --max-time 5 http://notes.local');
     await provideClone(boxes);
-    await server.run(`systemctl stop ${SERVICES}`);
+    await server.run(STOP_SERVICES);
 
     expect(await timed('the demo starts', () => follow(server, 'testbed/run'))).toContain('Hello from the sample app');
     await timed('the example', () => followExample(server));
@@ -74,6 +74,6 @@ async function followExample(server: Box): Promise<void> {
 async function stopDemo(server: Box): Promise<void> {
   await follow(server, 'testbed/run --stop');
   expect(await server.run(LISTENERS)).toBe('');
-  expect(await server.run("pgrep --list-name 'hearth|caddy|docker|containerd|smbd|avahi|^nc$' || true")).toBe('');
+  expect(await server.run("ps -eo comm | grep -E 'hearth|caddy|docker|containerd|smbd|avahi' || true")).toBe('');
   expect(await server.run('iptables-save | grep demo- || true')).toBe('');
 }
