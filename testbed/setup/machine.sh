@@ -5,7 +5,9 @@
 prepare_docker() {
     ensure_basics
     ensure_packages
+    ensure_servers
     ensure_caddy
+    ensure_restic
     ensure_docker
     ensure_registry
     ensure_images
@@ -15,7 +17,6 @@ prepare_docker() {
 prepare_machine() {
     prepare_docker
     step "servers and tools"
-    ensure_servers
     ensure_backup_programs
     ensure_disk_programs
     ensure_domain_servers
@@ -26,9 +27,8 @@ prepare_machine() {
     ensure_family_images
 }
 
-# restic, and the servers of its targets: REST, S3 and SFTP.
+# The servers of restic's targets: REST, S3 and SFTP.
 ensure_backup_programs() {
-    ensure_restic
     ensure_tool restic-rest-server
     ensure_tool rclone
     ln --symbolic --force "$RUN_DIR/servers/usr/sbin/sshd" "$RUN_DIR/bin/sshd"
