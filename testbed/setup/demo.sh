@@ -97,17 +97,22 @@ stop_containers() {
     [ "${#containers[@]}" = 0 ] || { docker stop "${containers[@]}" >/dev/null && note "${#containers[@]} containers stopped"; }
 }
 
-# The server's arguments are kept until everything has stopped, so that a second call can finish the work.
+# Each record is kept until its step has succeeded, so that a second call can finish the work.
 stop_real_demo() {
-    [ -e "$RUN_DIR/hearth.args" ] || [ -e "$STARTED_UNITS" ] || started_here dockerd || return 0
+    [ -e "$RUN_DIR/hearth.args" ] || [ -e "$STARTED_UNITS" ] ||
+        { started_here dockerd && [ -e "$RUN_DIR/dockerd.pid" ]; } || return 0
     [ "$(id -u)" = 0 ] || fail "only root can stop the demo on real Docker; run this with sudo"
     local prefix
     stop_own hearth hearth 20
     prefix=$(sed -n 's/.* --name-prefix \([^ ]*\).*/\1/p' "$RUN_DIR/hearth.args" 2>/dev/null) || true
     if [ -n "$prefix" ]; then
-        ! docker_answers >/dev/null 2>&1 || stop_containers "$prefix"
+        # The containers may still run, or start again with Docker, so their firewall rules must stay.
+        docker_answers >/dev/null 2>&1 ||
+            fail "Docker is not responding, so the demo's apps can't be stopped; start Docker and run this again"
+        stop_containers "$prefix"
         "$TESTBED/machine/remove-firewall-rules" "$prefix"
     fi
+    rm -f "$RUN_DIR/hearth.args"
     stop_avahi
     stop_samba
     ! started_here registry || stop_registry
@@ -120,5 +125,5 @@ stop_real_demo() {
         stop_started_units "${OTHER_UNITS[@]}" "${DOCKER_UNITS[@]}"
         ! started_here dockerd || stop_docker
     fi
-    rm -f "$RUN_DIR/hearth.args" "$STARTED_UNITS"
+    rm -f "$STARTED_UNITS"
 }
