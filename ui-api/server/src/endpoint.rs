@@ -4,6 +4,7 @@
 //! is an ordinary axum handler, but it only compiles if it reads and returns the declared types.
 
 use std::marker::PhantomData;
+use std::sync::Arc;
 
 use axum::body::{Body, Bytes, to_bytes};
 use axum::extract::rejection::BytesRejection;
@@ -15,6 +16,7 @@ use axum::middleware::{Next, from_fn_with_state, map_response};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodFilter, MethodRouter, on};
 use axum::{Extension, Json, Router};
+use futures::future::BoxFuture;
 use hearth_api::{Access, Binary, Declaration, Endpoint, JsonLines, OtherProtocol, PlainText};
 use hearth_meta::{Text, text};
 use hearth_wire::{AccessRequest, ApiError, Caller};
@@ -23,33 +25,53 @@ use serde::de::DeserializeOwned;
 /// Adds declared endpoints to a router.
 pub(crate) trait Routes<S> {
     #[must_use]
-    fn endpoint<E: Endpoint, T: 'static>(self, handler: impl Handler<T, S> + Serves<E, T>) -> Self;
+    fn endpoint<E: Endpoint, T: 'static>(
+        self,
+        handler: impl Handler<T, S, Future = Responding> + Serves<E, T>,
+    ) -> Self;
 
     /// For an endpoint of another protocol, whose handler reads the request itself.
     #[must_use]
     fn hand_written<E: Endpoint<Response = OtherProtocol>, T: 'static>(
         self,
-        handler: impl Handler<T, S>,
+        handler: impl Handler<T, S, Future = Responding>,
     ) -> Self;
 }
 
 impl<S: Clone + Send + Sync + 'static> Routes<S> for Router<S> {
-    fn endpoint<E: Endpoint, T: 'static>(self, handler: impl Handler<T, S> + Serves<E, T>) -> Self {
-        let route = on(method_of(&E::DECLARATION), handler).route_layer(map_response(convert_rejection));
+    fn endpoint<E: Endpoint, T: 'static>(
+        self,
+        handler: impl Handler<T, S, Future = Responding> + Serves<E, T>,
+    ) -> Self {
+        let route = route_to(&E::DECLARATION, erase(handler)).route_layer(map_response(convert_rejection));
         add(self, &E::DECLARATION, route)
     }
 
     fn hand_written<E: Endpoint<Response = OtherProtocol>, T: 'static>(
         self,
-        handler: impl Handler<T, S>,
+        handler: impl Handler<T, S, Future = Responding>,
     ) -> Self {
-        add(self, &E::DECLARATION, on(method_of(&E::DECLARATION), handler))
+        add(self, &E::DECLARATION, route_to(&E::DECLARATION, erase(handler)))
     }
 }
 
-fn method_of(endpoint: &Declaration) -> MethodFilter {
-    let method = endpoint.method.parse::<Method>().ok().and_then(|method| method.try_into().ok());
-    method.expect("a declaration names an HTTP method")
+type Responding = BoxFuture<'static, Response>;
+type AnyHandler<S> = Arc<dyn Fn(Request, S) -> Responding + Send + Sync>;
+
+/// axum wraps a handler in dozens of generic types, and for each the compiler proves again that the handler's future is
+/// `Send`. With one type for all handlers, it does that once.
+fn erase<T: 'static, S: 'static>(handler: impl Handler<T, S, Future = Responding>) -> AnyHandler<S> {
+    Arc::new(move |request, state| handler.clone().call(request, state))
+}
+
+fn route_to<S: Clone + Send + Sync + 'static>(
+    endpoint: &Declaration,
+    handler: AnyHandler<S>,
+) -> MethodRouter<S> {
+    let method =
+        endpoint.method.parse::<Method>().ok().and_then(|method| MethodFilter::try_from(method).ok());
+    let respond = move |State(state): State<S>, request: Request| handler(request, state);
+    on(method.expect("a declaration names an HTTP method"), respond)
 }
 
 fn add<S: Clone + Send + Sync + 'static>(

@@ -64,6 +64,7 @@ use content::Content;
 use marker::Marker;
 use snapshots::Jobs;
 
+use crate::base::blocking;
 use crate::base::mounts::Mounts;
 use crate::storage::folders::LinuxFolders;
 use crate::storage::place::Closed;
@@ -161,10 +162,7 @@ impl LinuxVolumes {
         work: impl FnOnce(&Disk) -> Result<T, BackendError> + Send + 'static,
     ) -> Result<T, BackendError> {
         let disk = Arc::clone(&self.disk);
-        match tokio::task::spawn_blocking(move || work(&disk)).await {
-            Ok(result) => result,
-            Err(_) => Err(BackendError::Unavailable("a disk operation panicked or was cancelled".into())),
-        }
+        blocking::run_blocking(move || work(&disk)).await
     }
 }
 
