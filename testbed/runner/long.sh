@@ -70,18 +70,19 @@ record_part() {
 
 # prepare_part STORIES: builds and images are kept, so only the first part that needs one makes it.
 prepare_part() {
-    local need
+    local need build=build_executable
     # shellcheck disable=SC2034 # read by rust.sh
-    BUILD_PROFILE=optimized
+    BUILD_PROFILE=${HEARTH_TEST_PROFILE:-optimized}
     ensure_build_tools
     build_dashboard
     [ -z "${DASHBOARD_FAILED:-}" ] || fail "the long run needs the dashboard"
-    in_background build measured build build_tests
+    if part_has rust || part_has checks; then build=build_tests; fi
+    in_background build measured build "$build"
     prepare_machine
     ensure_browser
     ensure_clients
-    step "optimized build"
-    wait_for build || fail "the tests do not build"
+    step "$BUILD_PROFILE build"
+    wait_for build || fail "the build failed"
     if [ "$1" != 0 ]; then
         ensure_boxes
         ensure_router_programs

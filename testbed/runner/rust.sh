@@ -8,6 +8,9 @@ built_hearth() { echo "$TARGET_DIR/${BUILD_PROFILE/test/debug}/hearth"; }
 
 build_tests() { as_owner cargo test --no-run --locked --workspace --profile "$BUILD_PROFILE"; }
 
+# A part of what build_tests builds. There are no examples, but asking for them enables the features of the tests.
+build_executable() { as_owner cargo build --locked --workspace --examples --bin hearth --profile "$BUILD_PROFILE"; }
+
 # run_tests MODE [OPTION...]
 run_tests() {
     step "tests"
