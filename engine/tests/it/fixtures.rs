@@ -13,6 +13,8 @@ use serde_json::{Value, json};
 use sqlx::{Connection, SqliteConnection};
 use tempfile::TempDir;
 
+use crate::memory::memory_dir;
+
 /// Each lamp has one bulb in the fake backend.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[kube(group = "test.dev", version = "v1", kind = "Lamp", plural = "lamps", namespaced)]
@@ -102,7 +104,7 @@ pub(crate) struct TestStore {
 
 impl TestStore {
     pub(crate) async fn new() -> Self {
-        let folder = TempDir::new().unwrap();
+        let folder = memory_dir();
         let clock = ManualClock::new("2026-11-29T12:00:00Z".parse().unwrap());
         let store = Store::open(options(&folder, &clock)).await.unwrap();
         let test = Self { store, clock, folder };

@@ -6,6 +6,9 @@ use k8s_openapi as _;
 #[cfg(test)]
 mod fixtures;
 #[cfg(test)]
+#[path = "../../../testbed/tests/fixtures/memory.rs"]
+mod memory;
+#[cfg(test)]
 mod fake_backend;
 #[cfg(test)]
 mod test_engine;

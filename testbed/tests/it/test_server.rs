@@ -43,6 +43,8 @@ mod device;
 #[path = "../fixtures/api_client.rs"]
 #[allow(dead_code, reason = "the tests of hearth-server use the rest")]
 pub(crate) mod api_client;
+#[path = "../fixtures/memory.rs"]
+mod memory;
 #[path = "../fixtures/polling.rs"]
 pub(crate) mod polling;
 
@@ -93,7 +95,7 @@ pub(crate) fn on_fake_with_manifests(story: impl AsyncFnOnce(&TestServer)) {
 
 fn on_fake_with(settings: impl FnOnce(&mut Config, &TempDir), story: impl AsyncFnOnce(&TestServer)) {
     block_on(async {
-        let folder = tempfile::tempdir().unwrap();
+        let folder = memory::memory_dir();
         let mut config = config(&folder, "test", "10.89.0.0/16");
         settings(&mut config, &folder);
         let clock = JumpingClock::start();

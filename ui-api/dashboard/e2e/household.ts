@@ -28,7 +28,7 @@ const navigation = (page: Page) => page.getByRole('navigation', { name: t.shell.
 
 /** Repeats the attempt until it succeeds, and ever less often, since attempts take the processor from the server. */
 export const eventually = (attempt: () => Promise<unknown>) =>
-  expect(attempt).toPass({ intervals: [100, 100, 200, 200, 500], timeout: 90_000 });
+  expect(attempt).toPass({ intervals: [100, 200, 500, 500, 1000], timeout: 90_000 });
 
 /** `enter` is a command that runs a program on the laptop. */
 export function startBrowser(

@@ -73,7 +73,7 @@ function listen(port: number) {
 }
 
 export class Server {
-  readonly dataDir = mkdtempSync(join(tmpdir(), 'hearth-dashboard-'));
+  readonly dataDir: string;
   /** The address of the API, which also serves the dashboard. */
   readonly url: string;
   private process?: ChildProcess;
@@ -82,6 +82,8 @@ export class Server {
     private readonly slot: Slot,
     private readonly flags: string[],
   ) {
+    // On a disk, syncing takes a fifth of a server's CPU time.
+    this.dataDir = mkdtempSync(join(flags.includes('--fake') ? '/dev/shm' : tmpdir(), 'hearth-dashboard-'));
     this.url = `https://127.0.0.1:${slot.port}`;
   }
 

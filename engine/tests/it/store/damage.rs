@@ -13,6 +13,7 @@ use sqlx::{Connection, SqliteConnection};
 use tempfile::TempDir;
 
 use crate::fixtures::{TestStore, key, options};
+use crate::memory::memory_dir;
 
 /// The page size of the database.
 const PAGE: u64 = 8192;
@@ -96,7 +97,7 @@ fn intent(uid: &str, n: usize) -> Intent {
 
 /// A copy of the files, as a killed process leaves them.
 fn files_of_killed_process(test: &TestStore) -> TempDir {
-    let image = TempDir::new().unwrap();
+    let image = memory_dir();
     for name in ["store.db", "store.db-wal", "store.db-shm", "store.key", "high-water"] {
         std::fs::copy(test.folder.path().join(name), image.path().join(name)).unwrap();
     }
@@ -104,7 +105,7 @@ fn files_of_killed_process(test: &TestStore) -> TempDir {
 }
 
 fn files_of_closed_store(test: &TestStore) -> TempDir {
-    let image = TempDir::new().unwrap();
+    let image = memory_dir();
     for name in ["store.db", "store.key", "high-water"] {
         std::fs::copy(test.folder.path().join(name), image.path().join(name)).unwrap();
     }

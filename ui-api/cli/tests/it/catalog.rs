@@ -16,6 +16,7 @@ use serde_json::{Value, json};
 
 use super::full_server::FullServer;
 use super::test_server::TestServer;
+use super::test_server::memory::memory_dir;
 
 mod import;
 mod other_sources;
@@ -82,7 +83,7 @@ async fn all_embedded_packages_become_ready_together() {
         }
     });
     let creations = machine.watch_creations();
-    let server = FullServer::serve(tempfile::tempdir().unwrap(), machine, None).await;
+    let server = FullServer::serve(memory_dir(), machine, None).await;
     let mut printed = String::new();
     for package in embedded_packages() {
         printed += &run(&server, &format!("install {} --yes --no-wait", package.name), Exit::Done).await;

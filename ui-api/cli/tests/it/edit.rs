@@ -1,7 +1,5 @@
 //! `hearth edit`, with shell scripts as editors.
 
-use std::os::unix::fs::PermissionsExt;
-
 use hearth_cli::exit::Exit;
 
 use super::test_server::{CommandOutput, TestServer};
@@ -17,9 +15,7 @@ async fn server() -> TestServer {
 
 /// Writes an editor script that changes the file `$1`.
 fn editor(server: &TestServer, script: &str) -> String {
-    let path = server.file("editor.sh", &format!("#!/bin/sh\n{script}\n"));
-    std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o755)).unwrap();
-    path
+    format!("sh {}", server.file("editor.sh", &format!("{script}\n")))
 }
 
 async fn edit(server: &TestServer, script: &str) -> CommandOutput {

@@ -14,6 +14,7 @@ use hearth_server::start::RunningServer;
 use tempfile::TempDir;
 
 use super::test_server::CommandOutput;
+use super::test_server::memory::memory_dir;
 
 pub(crate) const PHOTOS: &str = r#"
 apiVersion: hearth.dev/v1
@@ -52,7 +53,7 @@ impl FullServer {
     /// Optionally with a manifests folder of this name.
     pub(crate) async fn start_with(manifests: Option<&str>) -> Self {
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
-        Self::serve(tempfile::tempdir().unwrap(), Machine::new(clock), manifests).await
+        Self::serve(memory_dir(), Machine::new(clock), manifests).await
     }
 
     pub(crate) fn config(folder: &TempDir) -> Config {

@@ -18,6 +18,8 @@ pub(crate) mod api_client;
 #[path = "../../../../testbed/tests/fixtures/api_server.rs"]
 #[allow(dead_code, reason = "the tests of hearth-server use the rest")]
 pub(crate) mod api_server;
+#[path = "../../../../testbed/tests/fixtures/memory.rs"]
+pub(crate) mod memory;
 #[path = "../../../../testbed/tests/fixtures/polling.rs"]
 pub(crate) mod polling;
 
@@ -49,7 +51,7 @@ impl RunningCommand {
 
 impl TestServer {
     pub(crate) async fn start() -> Self {
-        let folder = tempfile::tempdir().unwrap();
+        let folder = memory::memory_dir();
         let data_dir = folder.path().join("data");
         Self::serve(folder, &data_dir, Arc::new(SystemClock::start()), |_| {}).await
     }

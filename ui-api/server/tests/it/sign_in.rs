@@ -17,6 +17,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::test_server::api_client::connect_with;
+use super::test_server::memory::memory_dir;
 use super::test_server::polling::poll;
 use super::test_server::{Answer, ApiClient, client, ok};
 
@@ -57,7 +58,7 @@ struct Household {
 
 impl Household {
     async fn start() -> Self {
-        Self::serve(tempfile::tempdir().unwrap(), Machine::new(Arc::new(SystemClock::start()))).await
+        Self::serve(memory_dir(), Machine::new(Arc::new(SystemClock::start()))).await
     }
 
     async fn serve(folder: TempDir, machine: Machine) -> Self {

@@ -16,6 +16,8 @@ use tokio::task::JoinHandle;
 pub(crate) mod api_client;
 #[path = "../../../../testbed/tests/fixtures/api_server.rs"]
 pub(crate) mod api_server;
+#[path = "../../../../testbed/tests/fixtures/memory.rs"]
+pub(crate) mod memory;
 #[path = "../../../../testbed/tests/fixtures/polling.rs"]
 pub(crate) mod polling;
 
@@ -42,7 +44,7 @@ impl TestServer {
         clock: Arc<dyn Clock>,
         settings: impl FnOnce(&mut ServerOptions),
     ) -> Self {
-        let folder = tempfile::tempdir().unwrap();
+        let folder = memory::memory_dir();
         let data_dir = folder.path().to_owned();
         Self::serve(folder, &data_dir, clock, settings).await
     }

@@ -18,6 +18,7 @@ use tempfile::TempDir;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
+use crate::test_server::memory::memory_dir;
 use crate::test_server::polling::poll;
 
 pub(super) struct Host {
@@ -36,7 +37,7 @@ pub(super) struct Process<M> {
 
 impl Host {
     pub(super) fn new() -> Self {
-        let (folder, machine) = (tempfile::tempdir().unwrap(), Machine::new(Arc::new(SystemClock::start())));
+        let (folder, machine) = (memory_dir(), Machine::new(Arc::new(SystemClock::start())));
         Self { machine, config: hearth_agent::Config::in_folder(folder.path()), folder }
     }
 

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::super::object;
+use crate::test_server::polling::poll;
 use crate::test_server::{Process, TestServer};
 
 pub(super) const FOLDERS: [&str; 2] = ["folder/letters", "folder/notes"];
@@ -104,14 +105,9 @@ impl<'a> Home<'a> {
     }
 
     async fn wait(&self, plural: &str, name: &str, is_done: impl Fn(&Value) -> bool) -> Value {
-        for _ in 0..1200 {
-            let status = self.status(plural, name);
-            if is_done(&status) {
-                return status;
-            }
-            tokio::time::sleep(Duration::from_millis(100)).await;
-        }
-        panic!("{plural}/{name} stays at {:#}", self.status(plural, name));
+        let attempt = async || Some(self.status(plural, name)).filter(&is_done);
+        let status = poll(Duration::from_mins(4), Duration::from_millis(100), attempt).await;
+        status.unwrap_or_else(|| panic!("{plural}/{name} stays at {:#}", self.status(plural, name)))
     }
 
     /// Sets the date of the next snapshots, in days from today.
