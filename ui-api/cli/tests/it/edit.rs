@@ -1,5 +1,7 @@
 //! `hearth edit`, with shell scripts as editors.
 
+use std::os::unix::fs::PermissionsExt;
+
 use hearth_cli::exit::Exit;
 
 use super::test_server::{CommandOutput, TestServer};
