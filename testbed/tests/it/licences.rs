@@ -42,6 +42,7 @@ const BANNED_DIRECTLY: &[(&str, &str)] =
 const USED_INDIRECTLY: &[(&str, &str)] = &[
     ("hearth -> hearth-server", "the test fixture that it shares with hearth-cli uses it"),
     ("hearth -> kube", "the shared API client in testbed/tests/fixtures uses it"),
+    ("hearth -> rustls", "the shared API client in testbed/tests/fixtures uses it"),
 ];
 
 #[test]

@@ -56,17 +56,17 @@ impl<S: Clone + Send + Sync + 'static> Routes<S> for Router<S> {
 }
 
 type Responding = BoxFuture<'static, Response>;
-type AnyHandler<S> = Arc<dyn Fn(Request, S) -> Responding + Send + Sync>;
+type Respond<S> = Arc<dyn Fn(Request, S) -> Responding + Send + Sync>;
 
 /// axum wraps a handler in dozens of generic types, and for each the compiler proves again that the handler's future is
 /// `Send`. With one type for all handlers, it does that once.
-fn erase<T: 'static, S: 'static>(handler: impl Handler<T, S, Future = Responding>) -> AnyHandler<S> {
+fn erase<T: 'static, S: 'static>(handler: impl Handler<T, S, Future = Responding>) -> Respond<S> {
     Arc::new(move |request, state| handler.clone().call(request, state))
 }
 
 fn route_to<S: Clone + Send + Sync + 'static>(
     endpoint: &Declaration,
-    handler: AnyHandler<S>,
+    handler: Respond<S>,
 ) -> MethodRouter<S> {
     let method =
         endpoint.method.parse::<Method>().ok().and_then(|method| MethodFilter::try_from(method).ok());
