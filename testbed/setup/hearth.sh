@@ -3,7 +3,7 @@
 
 source "$REPO/agent/package/lib/dashboard.sh"
 
-# Without optimisation by default, which would take several times as long.
+# By default, it shares the build of the tests.
 BUILD_PROFILE=${BUILD_PROFILE:-dev}
 # shellcheck disable=SC2034 # read by the callers
 HEARTH=${HEARTH_BINARY:-$TARGET_DIR/${BUILD_PROFILE/dev/debug}/hearth}

@@ -58,8 +58,7 @@ impl<S: Clone + Send + Sync + 'static> Routes<S> for Router<S> {
 type Responding = BoxFuture<'static, Response>;
 type Respond<S> = Arc<dyn Fn(Request, S) -> Responding + Send + Sync>;
 
-/// axum wraps a handler in dozens of generic types, and for each the compiler proves again that the handler's future is
-/// `Send`. With one type for all handlers, it does that once.
+/// Gives all handlers one type, so that axum's generic wrappers aren't compiled again for each endpoint.
 fn erase<T: 'static, S: 'static>(handler: impl Handler<T, S, Future = Responding>) -> Respond<S> {
     Arc::new(move |request, state| handler.clone().call(request, state))
 }
